@@ -2,7 +2,7 @@
 //! and that of steps taken in a second stand beside the times; below them is the same for the model
 //! checker stateright.
 
-#[path = "../tests/support/model.rs"]
+#[path = "../tests/it/support/model.rs"]
 mod model;
 
 use std::hint::black_box;

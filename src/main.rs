@@ -1,11 +1,11 @@
 //! The page's program.
 
-#[cfg(target_arch = "wasm32")]
-fn main() {
-    lock_simulator::app::start();
+use wasm_bindgen::prelude::wasm_bindgen;
+
+/// Replaces the static simulator. `assets/start.js` calls this when it interrupts no reader.
+#[wasm_bindgen]
+pub fn mount() {
+    lock_simulator::app::mount();
 }
 
-#[cfg(not(target_arch = "wasm32"))]
-fn main() {
-    eprintln!("The simulator runs in a browser: cargo xtask serve");
-}
+fn main() {}

@@ -3,6 +3,7 @@ name: Pages
 on:
   push:
     branches: [main]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -13,18 +14,32 @@ concurrency:
   cancel-in-progress: false
 
 jobs:
-  # What is published is the very site that was tested.
-  test:
-    uses: ./.github/workflows/test.yml
+  # The slow checks are in test.yml. The site does not wait for them.
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     permissions:
       contents: read
       pages: read
-    with:
-      publish: true
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      # This fails until Settings > Pages > Source is "GitHub Actions".
+      - id: pages
+        uses: actions/configure-pages@v6
+      - run: |
+          cargo xtask test --quick
+          cargo xtask build
+          cargo xtask browser -- --grep @smoke
+        env:
+          SITE_ADDRESS: ${{ steps.pages.outputs.base_url }}
+      - uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist
 
   deploy:
-    needs: test
-    if: needs.test.outputs.has-pages == 'true'
+    needs: site
+    timeout-minutes: 10
     runs-on: ubuntu-latest
     permissions:
       contents: read

@@ -9,16 +9,22 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    uses: ./.github/workflows/test.yml
-    permissions:
-      contents: read
-      pages: read
-    with:
-      archive: true
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --only lints,native,build,chromium
+      - run: tar --create --gzip --file site.tar.gz --directory dist .
+      - uses: actions/upload-artifact@v6
+        with:
+          name: site
+          path: site.tar.gz
 
   release:
-    needs: test
+    needs: site
+    timeout-minutes: 10
     runs-on: ubuntu-latest
     permissions:
       contents: write

@@ -1,66 +1,99 @@
 name: Test
 
-# A push to main is tested by the workflow that publishes it, which calls this one.
 on:
   push:
-    branches-ignore: [main]
+    branches: [main]
   pull_request:
-  workflow_call:
-    inputs:
-      publish:
-        description: Whether the site is to be published when it has been tested.
-        type: boolean
-        default: false
-      archive:
-        description: Whether the tested site is kept as an archive for a release.
-        type: boolean
-        default: false
-    outputs:
-      has-pages:
-        description: Whether there is a site to deploy, and a place for it.
-        value: ${{ jobs.test.outputs.has-pages }}
+  workflow_dispatch:
+  # Advisories come without a commit.
+  schedule:
+    - cron: "17 4 * * 1"
 
 permissions:
   contents: read
-  # For the address under which the site is published.
-  pages: read
+
+concurrency:
+  group: test-${{ github.ref }}
+  cancel-in-progress: true
 
 jobs:
-  test:
+  native:
     runs-on: ubuntu-latest
-    outputs:
-      has-pages: ${{ steps.pages.outcome == 'success' }}
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/cache@v6
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --quick
+
+  dependencies:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: EmbarkStudios/cargo-deny-action@v2
         with:
-          path: |
-            ~/.cache/lock-simulator
-            ~/.cargo/registry
-          key: tools-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
-      # Pinned, because the lints of a later release may find what this one does not.
-      - run: rustup default 1.95.0
-      # What the checks would install by themselves, were they root here.
-      - run: >-
-          sudo apt-get update && sudo apt-get install --yes --no-install-recommends
-          etcd-server zookeeper default-jre-headless redis-server protobuf-compiler libprotobuf-dev postgresql python3-pip hugo
-          golang-go golang-etcd-server-dev golang-github-lib-pq-dev
-      - if: inputs.publish
-        id: pages
-        # A fork may have no Pages, and is tested all the same.
-        continue-on-error: true
-        uses: actions/configure-pages@v6
-      - run: bash .ci/run
-        env:
-          SITE_ADDRESS: ${{ steps.pages.outputs.base_url }}
-      - if: steps.pages.outcome == 'success'
-        uses: actions/upload-pages-artifact@v5
+          rust-version: 1.95.0
+          arguments: --workspace --locked
+
+  build:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, windows-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo run --locked --bin locksim -- run
+      - run: cargo xtask build
+
+  # The next jobs are root in Debian, so xtask installs the packages that they need.
+  chromium:
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init --ipc=host
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --only build,chromium,hugo
+      - uses: actions/upload-artifact@v6
         with:
+          name: dist
           path: dist
-      - if: inputs.archive
-        run: tar --create --gzip --file site.tar.gz --directory dist .
-      - if: inputs.archive
+      - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: site
-          path: site.tar.gz
+          name: test-results
+          path: tests/browser/test-results
+
+  engines:
+    needs: chromium
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init --ipc=host
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - uses: actions/download-artifact@v7
+        with:
+          name: dist
+          path: dist
+      # Firefox refuses to run as root in a home folder that belongs to another user.
+      - run: HOME=/root cargo xtask test --only engines
+
+  # A clock jump writes into the memory of a server, so it needs SYS_PTRACE.
+  servers:
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init --cap-add=SYS_PTRACE
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --only snippets,conformance

@@ -1,10 +1,8 @@
 //! Which runs there are: every service, scenario and storage policy, with two lengths of leases.
 
-use std::fmt;
-
 use lock_simulator::explore::table;
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Policy, Scenario, ServiceKind, ServiceOption, Setup};
+use lock_simulator::sim::{Duration, Params, Policy, Scenario, ServiceKind, ServiceOption};
 
 use crate::said::Service;
 
@@ -51,28 +49,11 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// The run of the cell.
-    pub fn setup(self) -> Setup {
-        self.query().setup()
-    }
-
     /// The link of the cell's run.
     pub fn query(self) -> Query {
         let Cell { service, scenario, storage, scale } = self;
         let params = Params { service, scenario, storage, latency: LATENCY, ..Params::default() };
         Query { params: scale.of(params), ..Query::default() }
-    }
-}
-
-impl fmt::Display for Cell {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Cell { service, scenario, storage, scale } = self;
-        let (service, scenario) = (service.word(), scenario.word());
-        write!(out, "{service} {scenario} {} ", storage.word())?;
-        match scale {
-            Scale::Usual => write!(out, "5 s"),
-            Scale::Short => write!(out, "2 s"),
-        }
     }
 }
 
@@ -116,7 +97,7 @@ pub fn sample() -> Vec<Cell> {
 
 #[cfg(test)]
 mod tests {
-    use lock_simulator::sim::Outcome;
+    use lock_simulator::sim::{Outcome, Setup};
 
     use super::*;
 
@@ -132,7 +113,7 @@ mod tests {
             let Cell { service, scenario, storage, .. } = cell;
             let page = Params { service, scenario, storage, ..Params::default() };
             let page = Outcome::of(Setup::new(page).expect("a possible run"));
-            let here = Outcome::of(cell.setup());
+            let here = Outcome::of(cell.query().setup());
             assert_eq!(
                 (here.stored, here.headline()),
                 (page.stored, page.headline()),

@@ -2,22 +2,12 @@
 
 use std::time::Duration;
 
+use lock_simulator::conformance::{Difference, RunResult};
 use lock_simulator::show::words::{actor_name, stored_name};
 use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Trace};
 
 use crate::lengths::{Length, lengths};
 use crate::run::Observed;
-
-/// Something that should be the same in both runs and is not.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Difference {
-    /// What it is.
-    pub what: String,
-    /// How it is in the model.
-    pub model: String,
-    /// How it was in the real run.
-    pub real: String,
-}
 
 /// How two runs compare.
 pub struct Comparison {
@@ -25,33 +15,29 @@ pub struct Comparison {
     pub differences: Vec<Difference>,
     /// All lengths, whether they agree or not.
     pub lengths: Vec<Length>,
+    stalls: u32,
 }
 
 impl Comparison {
-    /// The comparison for a run that could not be carried out.
-    pub fn failed(error: &anyhow::Error) -> Comparison {
-        let (what, model) = ("the run".into(), "possible".into());
-        let differences = vec![Difference { what, model, real: format!("{error:#}") }];
-        Comparison { differences, lengths: Vec::new() }
-    }
-
     /// All that does not agree.
-    pub fn disagreements(&self) -> Vec<Difference> {
+    pub fn result(&self) -> RunResult {
         let lengths = self.lengths.iter().filter(|length| !length.agrees());
         let lengths = lengths.map(|length| Difference {
             what: length.what.clone(),
             model: millis(length.model),
             real: millis(length.real),
         });
-        self.differences.iter().cloned().chain(lengths).collect()
+        RunResult {
+            stalls: self.stalls,
+            outcome: self.differences.clone(),
+            timing: lengths.collect(),
+        }
     }
 
     /// The same in sentences.
     pub fn complaints(&self) -> Vec<String> {
-        let tell = |Difference { what, model, real }| {
-            format!("{what}: {model} in the model, {real} in the real run.")
-        };
-        self.disagreements().into_iter().map(tell).collect()
+        let RunResult { outcome, timing, .. } = self.result();
+        outcome.iter().chain(&timing).map(|difference| format!("{difference}.")).collect()
     }
 }
 
@@ -96,7 +82,7 @@ pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
         let lease = crate::time::real(model.setup.granted_lease());
         same("the granted lease", format!("{lease:?}"), format!("{granted:?}"));
     }
-    Comparison { differences, lengths: lengths(model, real) }
+    Comparison { differences, lengths: lengths(model, real), stalls: observed.stalls }
 }
 
 fn yes_or_no(is: bool) -> String {
@@ -205,6 +191,7 @@ mod tests {
             tokens: trace.setup.clients().zip(tokens.iter().copied()).collect(),
             trace,
             granted,
+            stalls: 0,
         }
     }
 

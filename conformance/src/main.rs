@@ -15,9 +15,7 @@ mod home;
 mod lengths;
 mod link;
 mod matrix;
-mod page;
 mod points;
-mod results;
 mod run;
 mod said;
 mod servers;
@@ -25,55 +23,60 @@ mod storage;
 mod time;
 
 use std::collections::BTreeMap;
-use std::env;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result, bail, ensure};
+use clap::{Parser, Subcommand};
+use lock_simulator::conformance::{Results, Tally};
+use lock_simulator::link::Query;
 use lock_simulator::show::words;
 use lock_simulator::sim::Trace;
 
-use cells::Cell;
 use home::Home;
-use results::Results;
 use run::Shared;
 use servers::{Needs, Servers};
 
-const USAGE: &str = "\
-Usage: conformance [sample | all | again | run QUERY | renew]
+/// Compares the model with real lock services.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask conformance")]
+struct Arguments {
+    #[command(subcommand)]
+    command: Option<Command>,
+}
 
-  sample     Run every service and scenario once, with short leases, and the finer points
-  all        Run every cell of the table three times, with two lengths of leases, and the
-             finer points, and keep the results
-  again      Run once more what did not agree when all was run, as happens on a machine that
-             has something else to do, and keep the new results
-  run QUERY  Run one link of the page, tell what happened, and what the model has otherwise
-  renew      Write the page and the marks anew from the results that were kept
-";
+#[derive(Subcommand)]
+enum Command {
+    /// Run every service and scenario once, with short leases, and the finer points (the default).
+    Sample,
+    /// Run the whole matrix three times, and add the results to the record.
+    All,
+    /// Run one link of the page, and compare it with the model.
+    Run {
+        /// The text after the question mark.
+        query: String,
+        /// Run it this often, and count how often it agrees.
+        #[arg(long)]
+        repeat: Option<u32>,
+    },
+    #[command(hide = true, name = home::JANITOR)]
+    Janitor { folder: PathBuf },
+    #[command(hide = true, name = run::CLIENT)]
+    Client { number: String, order: String },
+}
 
 /// How often `all` runs each cell.
 const REPEAT: u32 = 3;
 
 fn main() -> ExitCode {
-    let arguments: Vec<String> = env::args().skip(1).collect();
-    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let result = match words.as_slice() {
-        [home::JANITOR, folder] => home::janitor(Path::new(folder)),
-        [run::CLIENT, number, order] => client::run(order, number),
-        [] | ["sample"] => blocking(sample()),
-        ["all"] => blocking(all()),
-        ["again"] => blocking(again()),
-        ["run", query] => blocking(one(query)),
-        ["renew"] => renew(),
-        ["help"] => {
-            print!("{USAGE}");
-            Ok(())
-        }
-        _ => {
-            eprint!("{USAGE}");
-            return ExitCode::from(2);
-        }
+    let result = match Arguments::parse().command.unwrap_or(Command::Sample) {
+        Command::Sample => blocking(sample()),
+        Command::All => blocking(all()),
+        Command::Run { query, repeat: None } => blocking(one(&query)),
+        Command::Run { query, repeat: Some(times) } => blocking(repeat(&query, times)),
+        Command::Janitor { folder } => home::janitor(&folder),
+        Command::Client { number, order } => client::run(&order, &number),
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
@@ -93,47 +96,33 @@ async fn sample() -> Result<()> {
     complain(&results)
 }
 
+/// Earlier attempts stay on record, so a difference cannot be run away.
 async fn all() -> Result<()> {
-    keep(&compare_all(&cells::all(), REPEAT).await?)
-}
-
-/// Runs the cells that did not agree once more, and all points if one of them did not.
-async fn again() -> Result<()> {
-    let before = read()?;
-    let failed = before.cells.iter().filter(|cell| !cell.is_confirmed());
-    let failed: Vec<&str> = failed.map(|cell| cell.query.as_str()).collect();
-    let cells = cells::all().into_iter().filter(|cell| failed.contains(&&*cell.query().print()));
-    let cells: Vec<Cell> = cells.collect();
-    let home = Home::new()?;
-    let mut results = before.clone();
-    if before.points.iter().any(|point| !point.agreed) {
-        results.points = points::try_all(&home, &before.versions).await?;
-    }
-    let new = matrix::run_all(&home, &cells, REPEAT).await;
-    for cell in new {
-        if let Some(old) = results.cells.iter_mut().find(|old| old.query == cell.query) {
-            *old = cell;
-        }
-    }
-    keep(&results)
-}
-
-/// Saves results, and writes the files that are made from them.
-fn keep(results: &Results) -> Result<()> {
-    let text = serde_json::to_string_pretty(results)? + "\n";
+    let earlier = read()?.attempts();
+    let results = Results { earlier, ..compare_all(&cells::all(), REPEAT).await? };
+    let text = serde_json::to_string_pretty(&results)? + "\n";
     fs::write(kept(), text).context("the results cannot be written")?;
-    renew()?;
-    complain(results)
+    println!("Explain any difference in results.json, then run `cargo xtask codegen`.");
+    complain(&results)
+}
+
+async fn repeat(query: &str, times: u32) -> Result<()> {
+    let query = Query { params: *points::read(query)?.params(), ..Query::default() };
+    let Tally { runs, outcome, timing } =
+        Tally::of(&matrix::run_all(&Home::new()?, &[query], times).await);
+    println!("Of {runs} runs, {outcome} have the model's outcome, and {timing} its timing.");
+    ensure!(outcome == runs && timing == runs, "some runs differ");
+    Ok(())
 }
 
 /// Reads the saved results.
 fn read() -> Result<Results> {
-    let results = fs::read_to_string(kept()).context("there are no results yet: run `all`")?;
+    let results = fs::read_to_string(kept()).context("the results cannot be read")?;
     serde_json::from_str(&results).context("the results are not in order")
 }
 
 /// Runs cells and points on real servers, and compares them with the model.
-async fn compare_all(cells: &[Cell], repeat: u32) -> Result<Results> {
+async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<Results> {
     let home = Home::new()?;
     let mut versions = BTreeMap::new();
     for service in cells::services() {
@@ -142,14 +131,17 @@ async fn compare_all(cells: &[Cell], repeat: u32) -> Result<Results> {
         versions.insert(service.word().to_owned(), version);
     }
     let points = points::try_all(&home, &versions).await?;
-    let cells = matrix::run_all(&home, cells, repeat).await;
+    let queries: Vec<Query> = cells.iter().map(|cell| cell.query()).collect();
+    let cells = matrix::run_all(&home, &queries, repeat).await;
     let date = jiff::Zoned::now().date().to_string();
-    Ok(Results { date, runs: repeat, versions, cells, points })
+    Ok(Results { date, explanation: String::new(), earlier: Vec::new(), versions, cells, points })
 }
 
 /// Fails if anything did not agree.
 fn complain(results: &Results) -> Result<()> {
-    let complaints = results.complaints();
+    let complaints = results.attempt().complaints;
+    let complaints: Vec<String> =
+        complaints.iter().map(|(query, how)| format!("{query}: {how}")).collect();
     if !complaints.is_empty() {
         bail!("the model and the real services do not agree:\n{}", complaints.join("\n"));
     }
@@ -181,12 +173,30 @@ fn kept() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("results.json")
 }
 
-/// Writes the files that are made from the results.
-fn renew() -> Result<()> {
-    let results = read()?;
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    for (file, text) in page::files(&results) {
-        fs::write(root.join(file), text).with_context(|| format!("cannot write {file}"))?;
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_saved_results_are_about_the_present_model() {
+        let results = read().expect("there are results");
+        let cells = cells::all();
+        assert_eq!(results.cells.len(), cells.len());
+        for (kept, cell) in results.cells.iter().zip(cells) {
+            let model = Trace::of(cell.query().setup());
+            let outcome = &model.outcome;
+            assert_eq!(kept.query, cell.query().print());
+            assert_eq!(
+                (kept.stored.as_str(), kept.headline.as_str()),
+                (words::stored_name(outcome.stored).as_str(), outcome.headline().word()),
+                "{}",
+                kept.query
+            );
+            for length in lengths::lengths(&model, &model) {
+                let known = kept.lengths.iter().find(|known| known.what == length.what);
+                let model = known.map(|known| u128::from(known.model));
+                assert_eq!(model, length.model.map(|length| length.as_millis()), "{}", kept.query);
+            }
+        }
     }
-    Ok(())
 }

@@ -5,14 +5,14 @@ use std::rc::Rc;
 
 use anyhow::Result;
 use futures::stream::{FuturesUnordered, StreamExt as _};
+use lock_simulator::conformance::{CellResult, Difference, LengthResult, RunResult};
+use lock_simulator::link::Query;
 use lock_simulator::show::words::stored_name;
 use lock_simulator::sim::Trace;
 use tokio::sync::OnceCell;
 
-use crate::cells::Cell;
 use crate::compare::{Comparison, compare};
 use crate::home::Home;
-use crate::results::{CellResult, DifferenceResult, LengthResult};
 use crate::run::{self, Shared};
 use crate::servers::{Needs, Servers};
 
@@ -20,7 +20,7 @@ use crate::servers::{Needs, Servers};
 const AT_ONCE: usize = 6;
 
 /// Runs each of the cells `repeat` times, and prints the result of each run as it ends.
-pub async fn run_all(home: &Home, cells: &[Cell], repeat: u32) -> Vec<CellResult> {
+pub async fn run_all(home: &Home, cells: &[Query], repeat: u32) -> Vec<CellResult> {
     let mut results: Vec<CellResult> = cells.iter().map(|cell| begin(*cell)).collect();
     let mut waiting: VecDeque<(usize, u32)> =
         (0..repeat).flat_map(|round| (0..cells.len()).map(move |place| (place, round))).collect();
@@ -44,15 +44,16 @@ pub async fn run_all(home: &Home, cells: &[Cell], repeat: u32) -> Vec<CellResult
         let Some((place, compared)) = running.next().await else {
             return results;
         };
-        // A run that could not be carried out agrees with nothing; the others go on.
-        let compared = compared.unwrap_or_else(|error| Comparison::failed(&error));
+        let run = compared.as_ref().map_or_else(failed, Comparison::result);
         done += 1;
-        let complaints = compared.complaints();
-        note(&mut results[place], compared);
-        let word = if complaints.is_empty() { "agrees " } else { "DIFFERS" };
-        println!("{done:>4}/{total} {word} {}", cells[place]);
-        for complaint in complaints {
-            println!("                  {complaint}");
+        let result = &mut results[place];
+        match run.complaint() {
+            None => println!("{done:>4}/{total} agrees  {}", result.query),
+            Some(how) => println!("{done:>4}/{total} DIFFERS {}\n    {how}", result.query),
+        }
+        result.runs.push(run);
+        if let Ok(compared) = compared {
+            add_lengths(result, compared);
         }
     }
 }
@@ -60,7 +61,7 @@ pub async fn run_all(home: &Home, cells: &[Cell], repeat: u32) -> Vec<CellResult
 /// Runs a cell once. The first run that needs the servers starts them.
 async fn one(
     home: &Home,
-    cell: Cell,
+    cell: Query,
     servers: &OnceCell<Shared>,
     name: &str,
 ) -> Result<Comparison> {
@@ -79,28 +80,35 @@ async fn one(
 }
 
 /// The result of a cell without any run.
-fn begin(cell: Cell) -> CellResult {
-    let query = cell.query();
-    let model = Trace::of(cell.setup()).outcome;
+fn begin(query: Query) -> CellResult {
+    let model = Trace::of(query.setup()).outcome;
     CellResult {
-        service: cell.service.word().into(),
-        scenario: cell.scenario.word().into(),
-        storage: cell.storage.word().into(),
+        service: query.params.service.word().into(),
+        scenario: query.params.scenario.word().into(),
+        storage: query.params.storage.word().into(),
         lease: query.params.lease.to_string(),
         pause: query.params.pause.to_string(),
         query: query.print(),
         stored: stored_name(model.stored),
         headline: model.headline().word().into(),
-        runs: 0,
-        agreed: 0,
+        runs: Vec::new(),
         lengths: Vec::new(),
-        differences: Vec::new(),
     }
 }
 
-/// Adds a run to the result of its cell.
-fn note(result: &mut CellResult, compared: Comparison) {
-    let differences = compared.disagreements();
+/// A run that could not be carried out agrees in nothing.
+fn failed(error: &anyhow::Error) -> RunResult {
+    let differs =
+        |what: &str, real| vec![Difference { what: what.into(), model: "complete".into(), real }];
+    RunResult {
+        stalls: 0,
+        outcome: differs("the run", format!("{error:#}")),
+        timing: differs("its timing", "not measured".into()),
+    }
+}
+
+/// Adds the lengths of a run to the result of its cell.
+fn add_lengths(result: &mut CellResult, compared: Comparison) {
     for length in compared.lengths {
         let (Some(model), Some(real)) = (length.model, length.real) else {
             continue;
@@ -118,23 +126,6 @@ fn note(result: &mut CellResult, compared: Comparison) {
                 from: model.saturating_sub(length.below).as_millis() as u64,
                 to: (model + length.above).as_millis() as u64,
                 what: length.what,
-            }),
-        }
-    }
-    result.runs += 1;
-    result.agreed += u32::from(differences.is_empty());
-    for difference in differences {
-        let known = result.differences.iter_mut().find(|known| {
-            (&known.what, &known.model, &known.real)
-                == (&difference.what, &difference.model, &difference.real)
-        });
-        match known {
-            Some(known) => known.runs += 1,
-            None => result.differences.push(DifferenceResult {
-                what: difference.what,
-                model: difference.model,
-                real: difference.real,
-                runs: 1,
             }),
         }
     }

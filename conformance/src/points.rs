@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
+use lock_simulator::conformance::PointResult;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{ClientId, Event, EventKind, ServiceKind, Setup, SpanKind, Time, Trace};
 
@@ -13,7 +14,6 @@ use tokio::time::sleep;
 
 use crate::compare::compare;
 use crate::home::Home;
-use crate::results::PointResult;
 use crate::run::{self, Observed, Shared};
 use crate::servers::{Needs, Servers};
 

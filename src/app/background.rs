@@ -85,7 +85,7 @@ impl<J: Task> Background<J> {
             looked: StoredValue::new(0.0),
         };
         // The first HTML has the whole answer.
-        #[cfg(not(target_arch = "wasm32"))]
+        #[cfg(feature = "ssr")]
         work.finish();
         Effect::new(move |_| match wanted.get() {
             Some(wanted) if is_open.get() => work.see_to(&wanted),
@@ -95,7 +95,7 @@ impl<J: Task> Background<J> {
     }
 
     /// Does all of it at once.
-    #[cfg(not(target_arch = "wasm32"))]
+    #[cfg(feature = "ssr")]
     fn finish(self) {
         if let Some(wanted) = self.wanted.get_untracked() {
             let mut task = J::begin(&wanted);

@@ -6,15 +6,15 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
 use super::browser;
+use super::lazy::{Chunk, load};
 use super::live::Live;
 use super::page::{Change, Page};
-use super::parts::{Which, bring};
 use crate::link::{Query, ThemeChoice, View};
 use crate::sim::Params;
 
 /// The places that parts of the program take over, by their ids.
-const PLACES: [(&str, Which); 3] =
-    [("answers", Which::Answers), ("choose", Which::Choose), ("table", Which::ServiceTable)];
+const PLACES: [(&str, Chunk); 3] =
+    [("answers", Chunk::Answers), ("choose", Chunk::Choose), ("table", Chunk::ServiceTable)];
 
 /// The small figures beside the article that show runs of their own by now.
 type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
@@ -22,8 +22,8 @@ type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
 /// Connects these sections with the simulator above them.
 pub fn follow(page: Page) {
     Effect::new(move || {
-        for (id, which) in PLACES {
-            take_over(page, id, which);
+        for (id, chunk) in PLACES {
+            take_over(page, id, chunk);
         }
         follow_theme(page);
         let figures: Figures = StoredValue::new_local(Vec::new());
@@ -54,7 +54,7 @@ fn follow_theme(page: Page) {
 
 /// Replaces a static section with its component once a reader uses it, or once it comes into view
 /// and does not fit the run any more.
-fn take_over(page: Page, id: &'static str, which: Which) {
+fn take_over(page: Page, id: &'static str, chunk: Chunk) {
     let Some(place) = document().get_element_by_id(id).and_then(|it| it.dyn_into().ok()) else {
         return;
     };
@@ -62,25 +62,26 @@ fn take_over(page: Page, id: &'static str, which: Which) {
     // Somebody may have opened a question before the program was there.
     let is_open = place.query_selector("details[open]").is_ok_and(|it| it.is_some());
     let is_used = RwSignal::new(is_open);
-    let near = browser::is_near(id);
+    let near = browser::is_visible(id);
     let says_something_else = Memo::new(move |_| {
         let query = page.query.get();
         let usual = Params::default();
-        let is_other = if which == Which::Choose {
+        let is_other = if chunk == Chunk::Choose {
             query.params.service != usual.service
         } else {
             query.params != usual
         };
-        is_other && near.get() || which == Which::Answers && query.view.ask.is_some()
+        is_other && near.get() || chunk == Chunk::Answers && query.view.ask.is_some()
     });
     let is_fetched = StoredValue::new(false);
     let fetch = {
         let place = place.clone();
-        move || bring(which, place.clone(), page, is_fetched)
+        move || load(chunk, place.clone(), page, is_fetched)
     };
     for event in ["change", "toggle", "click"] {
         // Links work without the part, and one of these events does not bubble.
-        browser::listen(&place, event, move |target: &Element| {
+        browser::listen(&place, event, move |event| {
+            let target: Element = event_target(event);
             if !is_used.get_untracked() && target.closest("a").is_ok_and(|link| link.is_none()) {
                 is_used.set(true);
             }
@@ -92,7 +93,7 @@ fn take_over(page: Page, id: &'static str, which: Which) {
         }
     });
     // A link can ask something.
-    if which == Which::Answers && page.query.get_untracked().view.ask.is_some() {
+    if chunk == Chunk::Answers && page.query.get_untracked().view.ask.is_some() {
         place.scroll_into_view();
     }
 }

@@ -1,20 +1,22 @@
 //! What the page asks of the browser. Nothing here runs while the first HTML is made, except where it
 //! says so.
 
+use gloo_events::{EventListener, EventListenerOptions};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
+use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
 use crate::link::{Inquiry, ThemeChoice};
 
 /// The query of the address.
-pub fn address() -> String {
+pub fn query_string() -> String {
     window().location().search().unwrap_or_default()
 }
 
 /// The whole address; nothing, while the first HTML is made.
 pub fn link() -> String {
-    match cfg!(target_arch = "wasm32") {
+    match cfg!(not(feature = "ssr")) {
         true => window().location().href().unwrap_or_default(),
         false => String::new(),
     }
@@ -56,7 +58,7 @@ pub fn undo(is_redo: bool) {
 }
 
 /// Lets what is pressed follow the pointer, wherever that goes, and gives it the focus.
-pub fn take(event: &web_sys::PointerEvent) {
+pub fn capture_pointer(event: &web_sys::PointerEvent) {
     event.prevent_default();
     let pressed = event.current_target().and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
     if let Some(pressed) = pressed {
@@ -84,7 +86,7 @@ pub fn is_typing() -> bool {
 }
 
 /// The element around the picture.
-pub fn stage() -> Option<web_sys::Element> {
+pub fn stage() -> Option<Element> {
     document().query_selector(".stage").ok().flatten()
 }
 
@@ -99,7 +101,7 @@ pub fn show_stage() {
 
 /// The question that is open in the page before the program takes it over.
 pub fn open_question() -> Option<Inquiry> {
-    if cfg!(not(target_arch = "wasm32")) {
+    if cfg!(feature = "ssr") {
         return None;
     }
     let open = document().query_selector(".ask[open]").ok()??;
@@ -108,76 +110,74 @@ pub fn open_question() -> Option<Inquiry> {
 
 /// What is chosen in a list of the page, by its name, before the program takes it over.
 pub fn chosen(name: &str) -> Option<String> {
-    if cfg!(not(target_arch = "wasm32")) {
+    if cfg!(feature = "ssr") {
         return None;
     }
     let list = document().query_selector(&format!("select[name={name}]")).ok()??;
     list.dyn_into::<web_sys::HtmlSelectElement>().ok().map(|list| list.value())
 }
 
-/// Whether an element is in the window or near it, now and later.
-pub fn is_near(id: &'static str) -> Signal<bool> {
-    let is_near = RwSignal::new(false);
+/// Whether an element is in the window, for as long as the current reactive owner lives.
+pub fn is_visible(id: &'static str) -> Signal<bool> {
+    let is_visible = RwSignal::new(false);
     Effect::new(move || {
-        let look = Closure::<dyn FnMut(Vec<web_sys::IntersectionObserverEntry>)>::new(
-            move |seen: Vec<web_sys::IntersectionObserverEntry>| {
-                if let Some(last) = seen.last() {
-                    let _ = is_near.try_set(last.is_intersecting());
-                }
-            },
-        );
-        let observer = web_sys::IntersectionObserver::new(look.as_ref().unchecked_ref());
+        let callback = Closure::<dyn Fn(_)>::new(move |entries: Vec<IntersectionObserverEntry>| {
+            is_visible.set(entries.last().is_some_and(IntersectionObserverEntry::is_intersecting));
+        });
+        let observer = IntersectionObserver::new(callback.as_ref().unchecked_ref());
         if let (Some(element), Ok(observer)) = (document().get_element_by_id(id), observer) {
             observer.observe(&element);
+            let owned = StoredValue::new_local((observer, callback));
+            on_cleanup(move || owned.with_value(|(observer, _)| observer.disconnect()));
         }
-        // The page has such elements for as long as it is there.
-        look.forget();
     });
-    is_near.into()
+    is_visible.into()
 }
 
-/// Does something whenever an event comes to an element or to anything in it, even if that event does not
-/// bubble.
-pub fn listen(element: &web_sys::Element, event: &str, act: impl Fn(&web_sys::Element) + 'static) {
-    let heard = Closure::<dyn FnMut(web_sys::Event)>::new(move |event: web_sys::Event| {
-        if let Some(target) = event.target().and_then(|it| it.dyn_into().ok()) {
-            act(&target);
-        }
-    });
-    let callback = heard.as_ref().unchecked_ref();
-    let _ = element.add_event_listener_with_callback_and_bool(event, callback, true);
-    heard.forget();
+/// Calls back when the size of an element changes, for as long as the current reactive owner lives.
+pub fn on_resize(element: &Element, callback: impl Fn() + 'static) {
+    let callback = Closure::<dyn Fn()>::new(callback);
+    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
+        observer.observe(element);
+        let owned = StoredValue::new_local((observer, callback));
+        on_cleanup(move || owned.with_value(|(observer, _)| observer.disconnect()));
+    }
+}
+
+/// Listens for as long as the current reactive owner lives. It uses the capture phase, so it also
+/// gets the events of descendants that do not bubble.
+pub fn listen(
+    target: &web_sys::EventTarget,
+    event: &'static str,
+    callback: impl Fn(&web_sys::Event) + 'static,
+) {
+    let options = EventListenerOptions::run_in_capture_phase();
+    StoredValue::new_local(EventListener::new_with_options(target, event, options, callback));
 }
 
 /// Marks one of the links in an element as the current one.
-pub fn mark_current(within: Option<&web_sys::Element>, link: &web_sys::Element) {
+pub fn mark_current(within: Option<&Element>, link: &Element) {
     let links = within.and_then(|it| it.query_selector_all("[aria-current]").ok());
     for place in 0..links.as_ref().map_or(0, web_sys::NodeList::length) {
         let other = links.as_ref().and_then(|links| links.get(place));
-        if let Some(other) = other.and_then(|it| it.dyn_into::<web_sys::Element>().ok()) {
+        if let Some(other) = other.and_then(|it| it.dyn_into::<Element>().ok()) {
             let _ = other.remove_attribute("aria-current");
         }
     }
     let _ = link.set_attribute("aria-current", "true");
 }
 
-/// What can have the focus.
-const CONTROLS: &str = "button, select, input, textarea, summary";
-
-/// Which of the controls in an element has the focus.
-pub fn focused_in(place: &web_sys::Element) -> Option<u32> {
-    let (controls, focused) =
-        (place.query_selector_all(CONTROLS).ok()?, document().active_element()?);
-    (0..controls.length()).find(|&at| controls.get(at).is_some_and(|control| control == *focused))
+/// The `data-id` of the control in an element that has the focus.
+pub fn focused_in(place: &Element) -> Option<String> {
+    document().active_element().filter(|it| place.contains(Some(it)))?.get_attribute("data-id")
 }
 
-/// Gives the focus to one of the controls in an element, unless somebody is elsewhere by now.
-pub fn focus_in(place: &web_sys::Element, at: u32) {
+/// Gives the focus to the control with this `data-id`, unless the reader is elsewhere by now.
+pub fn focus_in(place: &Element, id: &str) {
     let is_lost = document().active_element().is_none_or(|it| it.tag_name() == "BODY");
-    let controls = place.query_selector_all(CONTROLS).ok();
-    let control = controls.and_then(|it| it.get(at)?.dyn_into::<web_sys::HtmlElement>().ok());
+    let control = place.query_selector(&format!("[data-id='{id}']")).ok().flatten();
     if let Some(control) = control.filter(|_| is_lost) {
-        let _ = control.focus();
+        let _ = control.unchecked_into::<web_sys::HtmlElement>().focus();
     }
 }
 

@@ -3,7 +3,6 @@
 use leptos::prelude::*;
 use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
-use wasm_bindgen::closure::Closure;
 
 use super::browser;
 use super::page::Page;
@@ -57,9 +56,7 @@ pub fn theme() -> Signal<Theme> {
         let told = window_event_listener_untyped("lock-simulator:theme", move |_| look());
         on_cleanup(move || told.remove());
         if let Some(media) = browser::dark_scheme() {
-            let look = Closure::<dyn FnMut()>::new(look);
-            media.set_onchange(Some(look.as_ref().unchecked_ref()));
-            look.forget();
+            browser::listen(&media, "change", move |_| look());
         }
     });
     Signal::derive(move || if is_dark.get() { Theme::Dark } else { Theme::Light })

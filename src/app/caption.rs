@@ -60,6 +60,7 @@ pub fn Caption(page: Page) -> impl IntoView {
                 <p class="why">{why}</p>
             </div>
             <button
+                data-id="next"
                 class=move || if is_at_rest() { "act" } else { "act skip" }
                 hidden=move || question().is_some()
                 on:click=move |_| act(page)
@@ -78,7 +79,7 @@ pub fn Caption(page: Page) -> impl IntoView {
 fn Answers(page: Page, question: Arc<Question>) -> impl IntoView {
     let subject = question.subject;
     let answer = move |&answer: &Answer| {
-        view! { <button on:click=move |_| page.answer(answer)>{answer.says(subject)}</button> }
+        view! { <button data-id=answer.word(subject) on:click=move |_| page.answer(answer)>{answer.says(subject)}</button> }
     };
     view! { <div class="answers">{question.answers.iter().map(answer).collect_view()}</div> }
 }
@@ -95,7 +96,7 @@ fn WholePage(page: Page) -> impl IntoView {
         [WHOLE_PAGE, &query.print()].concat()
     };
     view! {
-        <a class="whole" href=link target="_blank" rel="noopener" title="Open this run in the full simulator">
+        <a class="whole" data-id="whole" href=link target="_blank" rel="noopener" title="Open this run in the full simulator">
             <svg viewBox="0 0 20 20" role="img" aria-label="Open this run in the full simulator">
                 <path d="M8 4H4v12h12v-4M11 3h6v6M17 3l-8 8"></path>
             </svg>
@@ -137,7 +138,7 @@ pub fn PlayButton(page: Page) -> impl IntoView {
         }
     };
     view! {
-        <button class="play" aria-label=move || state().0 on:click=move |_| page.play_or_pause()>
+        <button class="play" data-id="play" aria-label=move || state().0 on:click=move |_| page.play_or_pause()>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d=move || state().1></path></svg>
         </button>
     }

@@ -110,7 +110,7 @@ fn Pick(
         view! { <option value=word selected=move || now() == word>{says}</option> }
     };
     view! {
-        <select name=name aria-label=label on:change:target=move |event| set(event.target().value())>
+        <select name=name data-id=name aria-label=label on:change:target=move |event| set(event.target().value())>
             {words.into_iter().map(option).collect_view()}
         </select>
     }

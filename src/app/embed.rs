@@ -6,7 +6,7 @@ use super::browser;
 use super::share::copy;
 use crate::link::{Query, ThemeChoice};
 use crate::sim::Subject;
-use crate::tools::embed::{Choices, Form, Freedom, address, escape, file, height, site, snippet};
+use crate::tools::embed::{Choices, Form, Freedom, address, file, height, site, snippet};
 
 /// The colours that a figure can have.
 const THEMES: [(ThemeChoice, &str); 3] = [
@@ -29,12 +29,11 @@ pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let own_site = || site(&browser::link()).to_string();
     let text = move || snippet(&own_site(), &shown.get(), &choices.get());
-    // Another address in the same frame would be a step of the browser's history.
+    // Another address in the same frame would be a step of the browser's history. So the address is
+    // the frame's key, and each one gets a new frame.
     let preview = move || {
         let (run, choices) = (shown.get(), choices.get());
-        let address = escape::attribute(&address("", &choices.query(&run)));
-        let height = height(&run);
-        format!("<iframe src=\"{address}\" title=\"Preview\" height=\"{height}\"></iframe>")
+        is_open.get().then(|| (address("", &choices.query(&run)), height(&run)))
     };
     let needed = move || file(choices.get().form, &own_site());
     view! {
@@ -64,7 +63,9 @@ pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
                     <textarea readonly rows="8" spellcheck="false" prop:value=file.text></textarea>
                 </label>
             })}
-            <div class="preview" inner_html=move || if is_open.get() { preview() } else { String::new() }></div>
+            <For each=preview key=Clone::clone let((address, height))>
+                <div class="preview"><iframe src=address title="Preview" height=height></iframe></div>
+            </For>
         </details>
     }
 }

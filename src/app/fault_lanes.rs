@@ -79,7 +79,7 @@ fn x(picture: &Picture, at: Time) -> f64 {
 
 /// Takes hold of a fault. What is done with it until it is let go is one change.
 fn take(page: Page, event: &web_sys::PointerEvent) {
-    browser::take(event);
+    browser::capture_pointer(event);
     page.adjusted.set_value(None);
     page.holds_axis.set(true);
 }

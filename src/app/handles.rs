@@ -40,7 +40,7 @@ pub fn Handle(page: Page, stage: NodeRef<leptos::html::Div>, kind: HandleKind) -
         let Some(grip) = grip(page, kind) else {
             return;
         };
-        browser::take(&event);
+        browser::capture_pointer(&event);
         page.player.show_whole_run();
         follow(&event);
         offset.set_value(pointer.get_value() - grip.x);

@@ -15,12 +15,12 @@ mod embed;
 mod fault_lanes;
 mod faults;
 mod handles;
+mod lazy;
 mod live;
 mod moments;
 mod options;
 mod page;
 mod panels;
-mod parts;
 mod player;
 mod sentence;
 mod service_table;
@@ -31,6 +31,7 @@ mod stage;
 mod steps;
 
 use leptos::prelude::*;
+use serde_json::json;
 
 use caption::{Caption, Printed};
 use moments::Moments;
@@ -43,7 +44,7 @@ use crate::show::{Place, Question};
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
 #[component]
-pub fn Simulator(
+fn Simulator(
     /// The text after the question mark.
     query: String,
     /// The steps that the page has already.
@@ -63,7 +64,7 @@ pub fn Simulator(
 
 /// A figure in another page, with the run of a query.
 #[component]
-pub fn Figure(
+pub(crate) fn Figure(
     /// The text after the question mark.
     query: String,
 ) -> impl IntoView {
@@ -77,11 +78,8 @@ pub fn Figure(
         let Question { subject, right, .. } = *asked.question;
         let given = asked.given?;
         let [answer, right] = [given, right].map(|answer| answer.word(subject));
-        let correct = answer == right;
-        Some(format!(
-            "{{\"question\":\"{}\",\"answer\":\"{answer}\",\"right\":\"{right}\",\"correct\":{correct}}}",
-            subject.word()
-        ))
+        let detail = json!({ "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
+        Some(detail.to_string())
     };
     // The script beside the figure tells the page around it.
     view! {
@@ -143,16 +141,16 @@ fn Notices(page: Page) -> impl IntoView {
 }
 
 /// The simulator with its usual run, as HTML for the page before its program runs.
-#[cfg(not(target_arch = "wasm32"))]
-pub fn first_screen() -> String {
+#[cfg(feature = "ssr")]
+pub(crate) fn first_screen() -> String {
     let page = Page::new("", Place::Page);
     let html = view! { <steps::Steps page /> }.to_html();
     view! { <Simulator query=String::new() first=FirstSteps { html, are_open: true } /> }.to_html()
 }
 
 /// What stands below the simulator, as HTML, each by the name of its file.
-#[cfg(not(target_arch = "wasm32"))]
-pub fn below_first_screen() -> [(&'static str, String); 3] {
+#[cfg(feature = "ssr")]
+pub(crate) fn below_first_screen() -> [(&'static str, String); 3] {
     let page = Page::new("", Place::Page);
     [
         ("answers", view! { <answers::Answers page /> }.to_html()),
@@ -162,12 +160,11 @@ pub fn below_first_screen() -> [(&'static str, String); 3] {
 }
 
 /// Puts the simulator in the place of the picture of it, as a figure where the page is one.
-#[cfg(target_arch = "wasm32")]
-pub fn start() {
+pub fn mount() {
     use wasm_bindgen::JsCast as _;
 
     let find = |selector| document().query_selector(selector).ok().flatten();
-    let (Some(place), query) = (find("#simulator"), browser::address()) else {
+    let (Some(place), query) = (find("#simulator"), browser::query_string()) else {
         return;
     };
     if find(".embed").is_some() {

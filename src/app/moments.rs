@@ -22,7 +22,7 @@ pub fn Moments(page: Page) -> impl IntoView {
             let go = move |_| page.player.go(page.scene.get_untracked().story.after(index));
             let label = format!("{}. {caption}", index + 1);
             view! {
-                <button title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=go>
+                <button data-id=format!("moment-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=go>
                     <i></i>
                 </button>
             }

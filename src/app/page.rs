@@ -218,7 +218,7 @@ impl Page {
         Effect::new(move || self.count_changes(true));
         Effect::new(move || {
             let moved = window_event_listener(leptos::ev::popstate, move |_| {
-                let (query, notices) = Query::parse(&browser::address());
+                let (query, notices) = Query::parse(&browser::query_string());
                 self.player.show_whole_run();
                 self.adjusted.set_value(None);
                 self.held.set(None);

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
+use super::lazy::{Chunk, Lazy};
 use super::page::{Page, Panel};
-use super::parts::{Part, Which};
 use super::{browser, compare, options};
 use crate::link::schema;
 use crate::show;
@@ -66,17 +66,17 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
     let options = tools || options::keys().any(|key| page.offers(key.name));
     view! {
         <div class="quiet">
-            {steps.then(|| view! { <Opener is_open=steps_open on_press=open_steps>"Steps"</Opener> })}
+            {steps.then(|| view! { <Opener id="Steps" is_open=steps_open on_press=open_steps>"Steps"</Opener> })}
             {tools.then(|| view! { <PanelOpener page panel=Panel::Compare>{compare}</PanelOpener> })}
             {faults.then(|| view! { <PanelOpener page panel=Panel::Faults>"Add a fault"</PanelOpener> })}
             {tools.then(|| view! { <PanelOpener page panel=Panel::Share>"Share"</PanelOpener> })}
             {options.then(|| view! { <PanelOpener page panel=Panel::Options>{more}</PanelOpener> })}
             <Undo page />
         </div>
-        <Opened page panel=Panel::Compare which=Which::Compare name="Compare" />
-        <Opened page panel=Panel::Faults which=Which::Faults name="Add a fault" />
-        <Opened page panel=Panel::Share which=Which::Share name="Share" />
-        <Opened page panel=Panel::Options which=Which::Options name="More options" />
+        <Opened page panel=Panel::Compare chunk=Chunk::Compare name="Compare" />
+        <Opened page panel=Panel::Faults chunk=Chunk::Faults name="Add a fault" />
+        <Opened page panel=Panel::Share chunk=Chunk::Share name="Share" />
+        <Opened page panel=Panel::Options chunk=Chunk::Options name="More options" />
         <section
             class="panel steps"
             aria-label="Steps"
@@ -84,7 +84,7 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
             on:click=press
         >
             <Playing page />
-            <Part page which=Which::Steps is_wanted=wants_steps html=first.html />
+            <Lazy page chunk=Chunk::Steps is_wanted=wants_steps html=first.html />
         </section>
     }
 }
@@ -95,7 +95,7 @@ pub fn Also(page: Page) -> impl IntoView {
     let has_changed = Memo::new(move |_| options::changed(&page.query.get()).next().is_some());
     view! {
         <div class="also" hidden=move || !has_changed.get()>
-            <Part page which=Which::Also is_wanted=has_changed />
+            <Lazy page chunk=Chunk::Also is_wanted=has_changed />
         </div>
     }
 }
@@ -103,6 +103,7 @@ pub fn Also(page: Page) -> impl IntoView {
 /// A button that opens and closes something.
 #[component]
 fn Opener(
+    #[prop(into)] id: String,
     #[prop(into)] is_open: Signal<bool>,
     on_press: impl Fn() + 'static,
     children: Children,
@@ -110,6 +111,7 @@ fn Opener(
     view! {
         <button
             class="txt"
+            data-id=id
             aria-expanded=move || is_open.get().to_string()
             on:click=move |_| on_press()
         >
@@ -130,7 +132,7 @@ fn PanelOpener(page: Page, panel: Panel, children: Children) -> impl IntoView {
             page.panel.set((!is_open()).then_some(panel));
         }
     };
-    view! { <Opener is_open=Signal::derive(is_open) on_press=press>{children()}</Opener> }
+    view! { <Opener id=format!("{panel:?}") is_open=Signal::derive(is_open) on_press=press>{children()}</Opener> }
 }
 
 /// Takes changes back, and makes them again.
@@ -153,11 +155,11 @@ fn Undo(page: Page) -> impl IntoView {
 
 /// A panel, which is fetched when it is first opened.
 #[component]
-fn Opened(page: Page, panel: Panel, which: Which, name: &'static str) -> impl IntoView {
+fn Opened(page: Page, panel: Panel, chunk: Chunk, name: &'static str) -> impl IntoView {
     let is_open = Memo::new(move |_| page.panel.get() == Some(panel));
     view! {
         <section class="panel" aria-label=name hidden=move || !is_open.get()>
-            <Part page which is_wanted=is_open />
+            <Lazy page chunk is_wanted=is_open />
         </section>
     }
 }
@@ -184,6 +186,7 @@ fn Playing(page: Page) -> impl IntoView {
         <div class="playing-controls">
         <input
             type="range"
+            data-id="time"
             min="0"
             step="any"
             max=move || length().to_string()
@@ -198,12 +201,12 @@ fn Playing(page: Page) -> impl IntoView {
         />
         <label>
             "Speed "
-            <select on:change:target=move |event| choose(event.target().value())>
+            <select data-id="speed" on:change:target=move |event| choose(event.target().value())>
                 {SPEEDS.into_iter().enumerate().map(speed).collect_view()}
             </select>
         </label>
         <label>
-            <input type="checkbox" on:change:target=move |event| player.repeats.set(event.target().checked()) />
+            <input type="checkbox" data-id="repeat" on:change:target=move |event| player.repeats.set(event.target().checked()) />
             " Repeat"
         </label>
         </div>

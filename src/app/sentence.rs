@@ -73,7 +73,7 @@ fn Whole(page: Page) -> impl IntoView {
                 " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             " on a "
-            <button class="term" popovertarget="lease-term">"lease"</button>
+            <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
             " of "
             <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {granted}
@@ -141,7 +141,7 @@ fn Choice(
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
-        <select aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+        <select data-id=key.name aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
             {move || words().map(option).collect_view()}
         </select>
     })
@@ -164,6 +164,7 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
     Either::Right(view! {
         <input
             type="text"
+            data-id=key.name
             inputmode="decimal"
             autocomplete="off"
             size="1"

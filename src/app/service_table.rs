@@ -40,6 +40,7 @@ pub fn ServiceTable(page: Page) -> impl IntoView {
             {move || seconds(params.get().pause)} " of trouble. In the second column, the storage checks "
             <select
                 name="check"
+                data-id="check"
                 class="word"
                 aria-label="What the storage checks in the second column"
                 on:change:target=move |event| check.set(event.target().value().parse().unwrap_or_default())

@@ -2,24 +2,23 @@
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
-use wasm_bindgen::closure::Closure;
 
+use super::browser;
 use super::canvas::Canvas;
 use super::handles::Handle;
 use super::page::{Change, Page};
 use crate::show::{BeatKind, HandleKind, Place};
 
 /// The widths for which there is a picture before the program, in pixels.
-#[cfg(not(target_arch = "wasm32"))]
+#[cfg(feature = "ssr")]
 const STILLS: &[(f64, &str)] = &[(358.0, "phone"), (712.0, "tablet"), (1_080.0, "wide")];
 
 /// The same for a figure in another page.
-#[cfg(not(target_arch = "wasm32"))]
+#[cfg(feature = "ssr")]
 const FIGURE_STILLS: &[(f64, &str)] = &[(336.0, "phone"), (676.0, "wide")];
 
 /// The same beside a text.
-#[cfg(not(target_arch = "wasm32"))]
+#[cfg(feature = "ssr")]
 const STILL_BESIDE: &[(f64, &str)] = &[(480.0, "beside")];
 
 /// The picture of the run.
@@ -38,7 +37,7 @@ pub fn Stage(page: Page) -> impl IntoView {
     };
     view! {
         <div class=class node_ref=stage>
-            {if cfg!(target_arch = "wasm32") {
+            {if cfg!(not(feature = "ssr")) {
                 Either::Left(view! { <Canvas page /> })
             } else {
                 Either::Right(stills(page))
@@ -110,22 +109,17 @@ pub fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
             return;
         };
         let element = stage.clone();
-        let look = Closure::<dyn FnMut()>::new(move || {
+        browser::on_resize(&stage, move || {
             let now = f64::from(element.client_width());
             if now > 0.0 && width.try_get_untracked().is_some_and(|before| before != now) {
                 width.set(now);
             }
         });
-        if let Ok(observer) = web_sys::ResizeObserver::new(look.as_ref().unchecked_ref()) {
-            observer.observe(&stage);
-        }
-        // The page is there for as long as the simulator.
-        look.forget();
     });
 }
 
 /// The picture in several widths, of which the style sheet shows one, until the program is there.
-#[cfg(not(target_arch = "wasm32"))]
+#[cfg(feature = "ssr")]
 fn stills(page: Page) -> impl IntoView {
     use crate::show::svg;
 
@@ -150,7 +144,7 @@ fn stills(page: Page) -> impl IntoView {
 }
 
 /// In the browser, the picture is drawn on a canvas, so there are no stills.
-#[cfg(target_arch = "wasm32")]
+#[cfg(not(feature = "ssr"))]
 fn stills(_: Page) -> Option<String> {
     None
 }

@@ -47,7 +47,7 @@ fn list(page: Page, scene: &Scene) -> impl IntoView + use<> {
         let is_current = move || (current.get() == Some(line.at)).then_some("step");
         view! {
             <li class=class aria-current=is_current>
-                <button value=line.at.as_micros().to_string()>
+                <button data-id=format!("step-{}", line.event) value=line.at.as_micros().to_string()>
                     <span>{format!("{}\u{a0}s", clock(line.at))}</span>
                     {line.text}
                 </button>

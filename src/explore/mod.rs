@@ -4,7 +4,6 @@
 //! [`search`] looks for a run that goes wrong, [`map`] shows where that begins, and [`planner`]
 //! says how long a lease should be. [`table`] shows every service in every scenario.
 
-mod confirmed;
 pub mod map;
 pub mod planner;
 pub mod search;

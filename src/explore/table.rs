@@ -1,6 +1,5 @@
 //! Every lock service in every scenario.
 
-use super::confirmed::{RELEASES, SAME};
 use crate::link::Query;
 use crate::sim::{Headline, Outcome, Params, Policy, Scenario, ServiceKind};
 
@@ -104,18 +103,4 @@ pub fn best_check(params: &Params) -> Policy {
 pub fn settings(query: &Query, service: ServiceKind, scenario: Scenario, storage: Policy) -> Query {
     let params = Params { service, scenario, storage, ..query.params };
     Query { params, ..Query::default() }.settled()
-}
-
-/// Whether a run of the table came out the same on a real service. Only runs with the default
-/// settings were tried.
-pub fn is_confirmed(query: &Query) -> bool {
-    let Params { service, scenario, storage, .. } = query.params;
-    let same = SAME.iter().find(|(of, _)| *of == service).map(|(_, masks)| masks[storage as usize]);
-    *query == settings(&Query::default(), service, scenario, storage)
-        && same.is_some_and(|scenarios| scenarios >> scenario as u16 & 1 == 1)
-}
-
-/// The release of a service that was tried.
-pub fn release(service: ServiceKind) -> Option<&'static str> {
-    RELEASES.iter().find(|(of, _)| *of == service).map(|(_, release)| *release)
 }

@@ -83,30 +83,22 @@ fn shorten(text: &str) -> String {
     text.chars().take(SHOWN).chain(['…']).collect()
 }
 
-impl fmt::Display for Notice {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Notice {
+    /// What is wrong, and what is allowed.
+    pub fn mistake(&self) -> String {
         match self {
-            Notice::Unknown { key } => write!(out, "There is no key {key}. It is left out."),
-            Notice::Bad { key, value, allowed, used } => {
-                write!(out, "{key}={value} is not possible: it takes {allowed}.")?;
-                if used.is_empty() { Ok(()) } else { write!(out, " {used} is used.") }
+            Notice::Unknown { key } => format!("There is no key {key}."),
+            Notice::Bad { key, value, allowed, .. } => {
+                format!("{key}={value} is not possible: it takes {allowed}.")
             }
-            Notice::BadFault { place, entry } => write!(
-                out,
-                "Entry {place} of faults, {entry}, is not possible: entries are like {ALLOWED}. It \
-                 is left out."
+            Notice::BadFault { place, entry } => format!(
+                "Entry {place} of faults, {entry}, is not possible: entries are like {ALLOWED}."
             ),
-            Notice::Absent { entry } => write!(
-                out,
-                "{entry} in faults needs a client or a server that does not take part in this run. \
-                 It is left out."
+            Notice::Absent { entry } => format!(
+                "{entry} in faults needs a client or a server that does not take part in this run."
             ),
-            Notice::Repeated { key } => {
-                write!(out, "{key} is given more than once. The last one counts.")
-            }
-            Notice::StorageWins => {
-                out.write_str("Both storage and fencing are given. storage counts.")
-            }
+            Notice::Repeated { key } => format!("{key} is given more than once."),
+            Notice::StorageWins => "Both storage and fencing are given.".into(),
             Notice::Unavailable { storage, service } => {
                 let lacks = match storage {
                     Policy::Value => "whose clients have no lock value",
@@ -115,22 +107,39 @@ impl fmt::Display for Notice {
                     }
                 };
                 let (storage, service) = (storage.word(), service.word());
-                write!(
-                    out,
-                    "storage={storage} is not possible with service={service}, {lacks}. The storage \
-                     accepts every write."
-                )
+                format!("storage={storage} is not possible with service={service}, {lacks}.")
             }
-            Notice::InCompare(notice) => write!(out, "In {COMPARE}: {notice}"),
-            Notice::Others(1) => out.write_str("One more part of the link was not taken as it is."),
+            Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.mistake()),
+            Notice::Others(1) => "One more part of the link was not taken as it is.".into(),
             Notice::Others(count) => {
-                write!(out, "{count} more parts of the link were not taken as they are.")
+                format!("{count} more parts of the link were not taken as they are.")
             }
-            Notice::TooLong => write!(
-                out,
-                "The link is longer than {} KiB and was not read. This is the default run.",
-                super::LONGEST / 1024
-            ),
+            Notice::TooLong => {
+                format!("The link is longer than {} KiB and was not read.", super::LONGEST / 1024)
+            }
         }
+    }
+
+    /// What the page does instead.
+    fn fallback(&self) -> Option<String> {
+        match self {
+            Notice::Unknown { .. } | Notice::BadFault { .. } | Notice::Absent { .. } => {
+                Some("It is left out.".into())
+            }
+            Notice::Bad { used, .. } => (!used.is_empty()).then(|| format!("{used} is used.")),
+            Notice::Repeated { .. } => Some("The last one counts.".into()),
+            Notice::StorageWins => Some("storage counts.".into()),
+            Notice::Unavailable { .. } => Some("The storage accepts every write.".into()),
+            Notice::InCompare(notice) => notice.fallback(),
+            Notice::Others(_) => None,
+            Notice::TooLong => Some("This is the default run.".into()),
+        }
+    }
+}
+
+impl fmt::Display for Notice {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&self.mistake())?;
+        self.fallback().map_or(Ok(()), |fallback| write!(out, " {fallback}"))
     }
 }

@@ -59,7 +59,7 @@ pub fn svg(picture: &Picture, label: &str) -> String {
     ] {
         body = body.replace(long, short);
     }
-    let size = svg_size(picture);
+    let (size, label) = (svg_size(picture), html_escape::encode_double_quoted_attribute(label));
     format!(
         "<svg viewBox=\"0 0 {} {}\" role=\"img\" aria-label=\"{label}\" \
          font-family=\"system-ui, sans-serif\">{}</svg>",

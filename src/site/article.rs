@@ -1,35 +1,50 @@
 //! The article. It is written by hand, apart from its figures and cases.
 
-use super::article_figures::figure;
-use super::incidents::{INCIDENTS, Incident};
-use super::page::keep_units;
+use std::cell::RefCell;
 
-const TEXT: &str = include_str!("article.html");
+use askama::Template;
 
-/// The marks in the text before and after the run of a figure.
-const FIGURE: (&str, &str) = ("<!-- live ", " -->");
+use super::incidents::INCIDENTS;
+use crate::link::Query;
+use crate::show::{Place, Scene, image};
 
 /// The cases that the article itself shows.
 const SHOWN: [&str; 3] = ["bigdata#25", "redsync#6", "redbeat#163"];
 
-/// The queries of the runs that the figures show at first.
-pub fn runs() -> impl Iterator<Item = &'static str> {
-    TEXT.split(FIGURE.0).skip(1).filter_map(|rest| Some(rest.split_once(FIGURE.1)?.0))
+/// The width of the figures' pictures, in pixels.
+const WIDTH: f64 = 480.0;
+
+#[derive(Template, Default)]
+#[template(path = "article.html")]
+struct Article {
+    /// The pictures of the figures that the template has asked for.
+    pictures: RefCell<Vec<(String, String)>>,
 }
 
-/// The article as a part of the page.
-pub fn article() -> String {
-    let text = runs().fold(TEXT.to_string(), |text, run| {
-        text.replace(&[FIGURE.0, run, FIGURE.1].concat(), &figure(run))
-    });
-    let shown = INCIDENTS.iter().filter(|incident| SHOWN.contains(&incident.reference.label));
-    let case = |Incident { title, year, happened, remedied, .. }: &Incident| {
-        let link =
-            |query: &str, says| format!("<a href=\"?{}\">{says}</a>", query.replace('&', "&amp;"));
-        let (fails, saved) = (link(happened, "See it fail"), link(remedied, "See it saved"));
-        format!("<li><span>{title}, {year}</span>{fails}{saved}</li>\n")
-    };
-    let cases: String = shown.map(case).collect();
-    let cases = format!("<ul class=\"field-cases\">\n{cases}</ul>");
-    keep_units(&text.replace("<!-- cases -->", &cases))
+#[derive(Template)]
+#[template(path = "figure.html")]
+struct Figure {
+    query: &'static str,
+    scene: Scene,
+    file: String,
+    height: f64,
+}
+
+impl Article {
+    fn figure(&self, query: &'static str) -> Figure {
+        let scene =
+            Scene { place: Place::Beside, ..Scene::new(Query::parse(query).0.setup(), None) };
+        let name =
+            if query.is_empty() { "usual".into() } else { query.replace(['=', '&', '.'], "-") };
+        let (file, picture) = (format!("runs/{name}.svg"), scene.still(WIDTH));
+        self.pictures.borrow_mut().push((file.clone(), image(&picture, &scene.spoken())));
+        Figure { query, scene, file, height: picture.height }
+    }
+}
+
+/// The article and its pictures, as names and contents.
+pub fn files() -> Vec<(String, String)> {
+    let article = Article::default();
+    let html = super::render(&article);
+    [vec![("article.html".into(), html)], article.pictures.into_inner()].concat()
 }

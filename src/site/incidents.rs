@@ -3,7 +3,8 @@
 //! Durations come from the reports. If a report gives none, the story says where the number comes
 //! from. How a run ended is never written here: the model says it.
 
-use super::page::page;
+use askama::Template;
+
 use crate::link::Query;
 use crate::show::{Run, Verdict, verdict};
 
@@ -32,11 +33,6 @@ pub struct Incident {
     /// The query of the run with the remedy.
     pub remedied: &'static str,
 }
-
-/// The text above the list.
-const INTRO: &str = "Runs rebuilt from public reports, with their lengths where they give any. Some \
-     reports tell what happened. Others are tests, questions or warnings, and each says so. Here, every \
-     lock guards one piece of data. A is the client that fails, and B comes next.";
 
 /// All of them: pauses, overlong work, careless clients, broken links, failing services, a waiter.
 pub static INCIDENTS: &[Incident] = &[
@@ -246,30 +242,11 @@ pub static INCIDENTS: &[Incident] = &[
     },
 ];
 
-/// A link to a run that says how it ended.
-fn run(query: &str, name: &str) -> String {
-    let run = Run::of(Query::parse(query).0.setup());
-    let Verdict { says, is_bad, .. } = verdict(&run);
-    let (href, class) = (query.replace('&', "&amp;"), if is_bad { "lost" } else { "fine" });
-    format!("<a href=\"./?{href}\" class=\"{class}\">{name}: {says}</a>")
-}
-
-fn item(incident: &Incident) -> String {
-    let Incident { title, story, reference: Reference { label, url }, year, remedy, .. } = incident;
-    let happened = run(incident.happened, "The run");
-    let remedied = run(incident.remedied, "With the remedy");
-    format!(
-        "<li><h2>{title}</h2>\n<p>{story} <a href=\"{url}\">{label}, {year}</a></p>\n\
-         <p>{remedy}</p>\n<p class=\"runs\">{happened} {remedied}</p></li>\n"
-    )
-}
-
 /// All of them, as a page.
-pub fn incidents() -> String {
-    let items: String = INCIDENTS.iter().map(item).collect();
-    let body = format!(
-        "<main>\n<h1>It has happened</h1>\n<p class=\"lead\">{INTRO}</p>\n\
-         <ul class=\"incidents\" role=\"list\">\n{items}</ul>\n</main>\n"
-    );
-    page("It has happened", &body)
+#[derive(Template)]
+#[template(path = "incidents.html")]
+pub struct Incidents;
+
+fn verdict_of(query: &str) -> Verdict {
+    verdict(&Run::of(Query::parse(query).0.setup()))
 }

@@ -1,47 +1,76 @@
-//! Makes the HTML that is there before the program runs: the first screen, the article, and the
-//! pages beside the simulator's. The files are in the repository, and `tests/site.rs` keeps them up
-//! to date.
+//! Makes the files that are there before the program runs: the first screen, the article, the pages
+//! beside the simulator's, and pictures. They are in the repository, so that Trunk alone can build the
+//! page. `cargo xtask codegen` writes them.
 
 mod article;
-mod article_figures;
+mod conformance;
 mod contract;
+mod documents;
 mod guide;
 mod incidents;
-mod page;
 mod presets;
 mod reference;
+mod render;
 mod social;
 mod stills;
-mod tried;
 
+pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
+pub use documents::documents;
 pub use guide::guide;
 pub use incidents::{INCIDENTS, Incident, Reference};
-pub use page::page;
 pub use presets::presets;
-pub use reference::{Table, attributes, events, keys};
-pub use social::{SIZE as SOCIAL_SIZE, social};
+pub use social::bitmaps;
 pub use stills::files_of_presets;
 
+use std::path::Path;
+use std::{fs, io};
+
 use leptos::prelude::Owner;
+use serde_json::json;
 
 use crate::app;
+use crate::link::Query;
+use crate::show::words::{clock, log};
+use crate::sim::Trace;
+use render::render;
 
-/// Every file of the repository that is made here: its path and its content.
-pub fn files() -> Vec<(String, String)> {
-    let asset = |name: &str, text: String| (format!("assets/{name}.html"), text + "\n");
-    let mut files = vec![
-        asset("first-screen", Owner::new().with(app::first_screen)),
-        asset("article", article::article()),
-        asset("tried", tried::tried()),
-        asset("incidents", incidents::incidents()),
-        asset("embedding", guide::guide()),
-        ("style/colours.css".into(), crate::show::ink::style_sheet()),
+/// Every generated text file: its path in the repository at `root`, and its content.
+///
+/// # Errors
+///
+/// If `conformance/results.json` cannot be read.
+pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
+    let results = serde_json::from_slice(&fs::read(root.join("conformance/results.json"))?)?;
+    let pages = [
+        ("first-screen", Owner::new().with(app::first_screen)),
+        ("conformance", conformance(&results)),
+        ("tried", tried(&results)),
+        ("incidents", render(&incidents::Incidents)),
+        ("embedding", guide()),
     ];
-    let below = Owner::new().with(app::below_first_screen);
-    files.extend(below.map(|(name, html)| asset(name, html)));
-    files.extend(article::runs().map(|run| {
-        (format!("assets/runs/{}", article_figures::file(run)), article_figures::picture(run))
-    }));
-    files
+    let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))
+        .map(|(name, html)| (format!("{name}.html"), html + "\n"))
+        .chain(article::files())
+        .chain([("colours.css".into(), crate::show::ink::style_sheet())])
+        .map(|(name, text)| (format!("assets/generated/{name}"), text));
+    Ok(assets
+        .chain([("tests/browser/generated/runs-of-chance.json".into(), runs_of_chance())])
+        .collect())
+}
+
+/// The steps of runs with many random values. A browser test compares them with what the page
+/// shows, so a link gives the same run in both.
+fn runs_of_chance() -> String {
+    let links = [
+        "service=redlock&lease=2&work=1&clients=5&jitter=30&seed=7",
+        "service=redis&scenario=delay&clients=4&latency=3.5&jitter=60.25&seed=4294967295",
+        "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
+    ];
+    let runs = links.map(|link| {
+        let lines = log(&Trace::of(Query::parse(link).0.setup()));
+        let steps = lines.iter().map(|line| format!("{}\u{a0}s{}", clock(line.at), line.text));
+        json!({ "link": link, "steps": steps.collect::<Vec<String>>() })
+    });
+    format!("{:#}\n", json!(runs))
 }

@@ -1,10 +1,13 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
+use askama::Template;
+
 use super::contract::{ATTRIBUTES, EVENTS, Told};
 use crate::link::schema;
-use crate::tools::embed::escape;
 
 /// A table whose cells are texts with code between backticks.
+#[derive(Template)]
+#[template(path = "reference.html")]
 pub struct Table {
     head: &'static [&'static str],
     rows: Vec<Vec<String>>,
@@ -19,43 +22,6 @@ impl Table {
         let body = self.rows.iter().map(|cells| row(cells));
         [row(&head), row(&rule)].into_iter().chain(body).collect()
     }
-
-    /// The table in HTML. Each cell has the name of its column, for narrow screens that show the
-    /// cells below each other.
-    pub fn html(&self) -> String {
-        let head: String =
-            self.head.iter().map(|name| format!("<th scope=\"col\">{name}</th>")).collect();
-        let body: String = self.rows.iter().map(|cells| self.row(cells)).collect();
-        format!(
-            "<div class=\"wrap\" tabindex=\"0\" role=\"region\" aria-label=\"Each {}\">\n\
-             <table class=\"reference\">\n<thead><tr>{head}</tr></thead>\n<tbody>\n{body}</tbody>\n\
-             </table>\n</div>\n",
-            self.head[0]
-        )
-    }
-
-    fn row(&self, cells: &[String]) -> String {
-        let cell = |(place, cell): (usize, &String)| match (place, code(cell)) {
-            (0, name) => format!("<th scope=\"row\">{name}</th>"),
-            (_, said) if said.is_empty() => "<td></td>".into(),
-            (_, said) => format!("<td data-column=\"{}\">{said}</td>", self.head[place]),
-        };
-        let cells: String = cells.iter().enumerate().map(cell).collect();
-        format!("<tr>{cells}</tr>\n")
-    }
-}
-
-/// A text as HTML, in which what stands between backticks is code.
-fn code(text: &str) -> String {
-    let parts = text.split('`').enumerate().map(|(place, part)| {
-        let part = escape::element(part);
-        match place % 2 {
-            0 => part,
-            // A long list needs places at which it may be broken.
-            _ => format!("<code>{}</code>", part.replace(',', ",<wbr>")),
-        }
-    });
-    parts.collect()
 }
 
 /// Every key of a query.
@@ -97,14 +63,14 @@ mod tests {
             "| key | values |\n| --- | --- |\n| `a` | 1 < `2,3` |\n| `b` |  |\n"
         );
         assert_eq!(
-            table.html(),
+            table.to_string(),
             "<div class=\"wrap\" tabindex=\"0\" role=\"region\" aria-label=\"Each key\">\n\
              <table class=\"reference\">\n\
              <thead><tr><th scope=\"col\">key</th><th scope=\"col\">values</th></tr></thead>\n\
              <tbody>\n\
              <tr><th scope=\"row\"><code>a</code></th>\
-             <td data-column=\"values\">1 &lt; <code>2,<wbr>3</code></td></tr>\n\
-             <tr><th scope=\"row\"><code>b</code></th><td></td></tr>\n</tbody>\n</table>\n</div>\n"
+             <td data-column=\"values\">1 &#60; <code>2,<wbr>3</code></td></tr>\n\
+             <tr><th scope=\"row\"><code>b</code></th><td></td></tr>\n</tbody>\n</table>\n</div>"
         );
     }
 }

@@ -1,16 +1,47 @@
-//! The picture that other sites show beside a link to this one.
+//! Bitmaps for places that take no SVG: link previews and app icons.
+
+use std::sync::Arc;
+
+use resvg::tiny_skia::{Pixmap, Transform};
+use resvg::usvg::fontdb::Database;
+use resvg::usvg::{Options, Tree};
 
 use crate::show::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 use crate::sim::Setup;
 
-/// The size that such pictures have, in pixels.
-pub const SIZE: (u32, u32) = (1200, 630);
+/// The size of a link preview, in pixels.
+const SIZE: (u32, u32) = (1200, 630);
 
 /// The room around everything, in pixels.
 const MARGIN: f64 = 56.0;
 
-/// The picture as SVG: the site's name, the usual run, and how that ends.
-pub fn social() -> String {
+/// The PNG files, by their paths in the repository.
+pub fn bitmaps() -> [(&'static str, Pixmap); 3] {
+    let icon = include_str!("../../assets/icon.svg");
+    [
+        ("assets/generated/social.png", pixels(&social(), SIZE)),
+        ("assets/generated/icon-192.png", pixels(icon, (192, 192))),
+        ("assets/generated/icon-512.png", pixels(icon, (512, 512))),
+    ]
+}
+
+/// An SVG as pixels, with the fonts of a crate, so that every machine draws the same.
+fn pixels(svg: &str, (width, height): (u32, u32)) -> Pixmap {
+    let mut fonts = Database::new();
+    fonts.load_font_data(dejavu::sans::regular().into());
+    fonts.load_font_data(dejavu::sans::bold().into());
+    fonts.set_sans_serif_family("DejaVu Sans");
+    let options = Options { fontdb: Arc::new(fonts), ..Options::default() };
+    let tree = Tree::from_str(svg, &options).expect("the picture is SVG");
+    let mut pixels = Pixmap::new(width, height).expect("the picture has a size");
+    let across = width as f32 / tree.size().width();
+    let scale = Transform::from_scale(across, height as f32 / tree.size().height());
+    resvg::render(&tree, scale, &mut pixels.as_mut());
+    pixels
+}
+
+/// The link preview as SVG: the site's name, the usual run, and how that ends.
+fn social() -> String {
     let scene = Scene::new(Setup::default(), None);
     let (width, height) = (f64::from(SIZE.0), f64::from(SIZE.1));
     let run = scene.still(width - 2.0 * MARGIN);

@@ -7,7 +7,7 @@
 //
 // Prints medians of some rounds. For a Chromium elsewhere, set CHROMIUM.
 
-import { chromium } from "@playwright/test";
+import { launch, median } from "./measure.mjs";
 import { serve } from "./server.mjs";
 
 const QUERY = process.argv[2] ?? "";
@@ -47,11 +47,9 @@ function round(page, isPulled) {
   );
 }
 
-const median = (numbers) => numbers.toSorted((one, other) => one - other)[Math.floor(numbers.length / 2)];
-
 const server = serve();
 await new Promise((listens) => server.on("listening", listens));
-const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: ["--no-sandbox"] });
+const browser = await launch();
 try {
   const page = await browser.newPage();
   const devtools = await page.context().newCDPSession(page);
@@ -62,8 +60,6 @@ try {
     return metrics.find(({ name }) => name === "ScriptDuration").value * 1_000;
   };
   await page.goto(`http://127.0.0.1:${server.address().port}/locks/${QUERY}`);
-  await page.mouse.move(5, 5);
-  await page.mouse.move(9, 9);
   await page.waitForSelector("#simulator .stage canvas");
   for (const isPulled of [false, true]) {
     for (const rate of [1, 4]) {

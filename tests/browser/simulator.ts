@@ -1,11 +1,9 @@
 import AxeBuilder from "@axe-core/playwright";
 import { expect, type Page } from "@playwright/test";
 
-/** Opens the simulator with a query, and moves the pointer, which starts the program. */
+/** Opens the simulator with a query, and waits for the program. */
 export async function open(page: Page, query = "") {
   await page.goto(`./${query && "?"}${query}`);
-  await page.mouse.move(1, 1);
-  await page.mouse.move(2, 2);
   await expect(picture(page)).toBeVisible();
 }
 

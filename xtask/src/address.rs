@@ -4,15 +4,14 @@
 use std::env;
 
 use anyhow::{Context as _, Result, bail};
-
+use askama::Template;
+use serde_json::{Value, json};
 use xshell::Shell;
 
 /// The environment variable with the site's address.
 const VARIABLE: &str = "SITE_ADDRESS";
 /// The file that tells other sites how to embed this one.
 const OEMBED: &str = "oembed.json";
-/// The description of the picture in link previews.
-const ALT: &str = "A freezes for longer than its lease, and saves over B’s data";
 
 /// The address of the site's folder, if it is known.
 pub fn given() -> Result<Option<String>> {
@@ -45,33 +44,46 @@ pub fn write_address(sh: &Shell, address: &str) -> Result<()> {
     let missing = "dist/404.html";
     let html = sh.read_file(missing)?;
     sh.write_file(missing, html.replace("\"./\"", &format!("\"{address}\"")))?;
-    let oembed = sh.read_file(format!("assets/{OEMBED}"))?;
-    Ok(sh.write_file(format!("dist/{OEMBED}"), oembed.replace("{address}", address))?)
+    Ok(sh.write_file(format!("dist/{OEMBED}"), oembed(address)?.to_string())?)
+}
+
+#[derive(Template)]
+#[template(path = "address-tags.html")]
+struct AddressTags<'a> {
+    address: &'a str,
+}
+
+#[derive(Template)]
+#[template(path = "oembed.html")]
+struct Iframe<'a> {
+    address: &'a str,
+}
+
+fn oembed(address: &str) -> Result<Value> {
+    Ok(json!({
+        "version": "1.0",
+        "type": "rich",
+        "provider_name": "Distributed lock simulator",
+        "provider_url": address,
+        "title": "Distributed lock simulator",
+        "html": Iframe { address }.render()?,
+        "width": 800,
+        "height": 900,
+        "thumbnail_url": format!("{address}social.png"),
+        "thumbnail_width": 1200,
+        "thumbnail_height": 630,
+    }))
 }
 
 /// Adds the tags that need the address, before the first link in the page's head.
 fn with_address_tags(html: &str, address: &str) -> Result<String> {
     let place = html.find("<link ").context("the page has no head with links")?;
-    let meta =
-        |name: &str, content: &str| format!("<meta property=\"{name}\" content=\"{content}\">");
-    let told = [
-        format!("<link rel=\"canonical\" href=\"{address}\">"),
-        meta("og:url", address),
-        meta("og:image", &format!("{address}social.png")),
-        meta("og:image:width", "1200"),
-        meta("og:image:height", "630"),
-        meta("og:image:alt", ALT),
-        "<meta name=\"twitter:card\" content=\"summary_large_image\">".into(),
-        format!(
-            "<link rel=\"alternate\" type=\"application/json+oembed\" href=\"{address}{OEMBED}\">"
-        ),
-    ];
-    Ok(format!("{}{}{}", &html[..place], told.concat(), &html[place..]))
+    Ok(format!("{}{}{}", &html[..place], AddressTags { address }, &html[place..]))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{checked, with_address_tags};
+    use super::{checked, oembed, with_address_tags};
 
     #[test]
     fn an_address_gets_a_slash_at_its_end() {
@@ -121,8 +133,7 @@ mod tests {
 
     #[test]
     fn the_oembed_answer_is_json_with_the_address_in_it() {
-        let text = include_str!("../../assets/oembed.json").replace("{address}", "https://a.b/c/");
-        let answer: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+        let answer = oembed("https://a.b/c/").expect("the template renders");
         assert_eq!(answer["version"], "1.0");
         assert_eq!(answer["type"], "rich");
         assert_eq!(answer["thumbnail_url"], "https://a.b/c/social.png");

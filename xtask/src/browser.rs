@@ -1,86 +1,89 @@
-//! The browser tests on the built site, which Playwright runs in Chromium.
+//! The browser tests, on the site that is in `dist/`.
 
 use std::env;
-use std::ffi::OsString;
+use std::ffi::OsStr;
 use std::net::{Ipv4Addr, TcpListener};
+use std::path::PathBuf;
 
-use anyhow::{Context as _, Result, bail, ensure};
-use xshell::{Shell, cmd};
+use anyhow::{Context as _, Result, ensure};
+use which::which;
+use xshell::{PushDir, Shell, cmd};
 
-use crate::engines;
-use crate::packages::{install, on_path};
+use crate::packages::{self, Missing, Package};
 use crate::step::step;
 use crate::tools;
 
-/// The names under which systems install Chromium.
-const CHROMIUM: [&str; 3] = ["chromium", "chromium-browser", "google-chrome"];
+/// Where systems install Chrome or Chromium.
+const CHROMIUM: [&str; 6] = [
+    "google-chrome",
+    "chromium",
+    "chromium-browser",
+    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
+    "/Applications/Chromium.app/Contents/MacOS/Chromium",
+    r"C:\Program Files\Google\Chrome\Application\chrome.exe",
+];
 
-/// Tests the site that is in `dist/`; Playwright gets the arguments.
-pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
-    ensure!(
-        sh.path_exists("dist/index.html"),
-        "there is no site to test: run `cargo xtask build` first"
-    );
+const ENGINES: [Package; 4] = [
+    ("firefox-esr", "firefox-esr"),
+    ("webkit2gtk-driver", "WebKitWebDriver"),
+    ("xvfb", "Xvfb"),
+    ("xauth", "xauth"),
+];
+
+/// Runs Playwright with these arguments.
+pub fn test(sh: &Shell, arguments: &[impl AsRef<OsStr>]) -> Result<()> {
     let chromium = chromium(sh)?;
-    let hugo = hugo(sh)?;
-    let _folder = sh.push_dir("tests/browser");
-    require_packages(sh)?;
+    let _folder = enter_tests(sh)?;
     step("Browser tests", || {
-        Ok(cmd!(sh, "npx --no playwright test {arguments...}")
+        Ok(cmd!(sh, "node node_modules/@playwright/test/cli.js test {arguments...}")
             .env("CHROMIUM", chromium)
-            .env("HUGO", hugo)
             .env("LOCK_SIMULATOR_PORT", free_port()?.to_string())
             .run()?)
-    })?;
-    // Arguments choose among Playwright's tests, so the other engines are left out.
-    if arguments.is_empty() { engines::test(sh) } else { Ok(()) }
+    })
 }
 
-/// Finds Chromium for the tests, and installs it if possible.
-fn chromium(sh: &Shell) -> Result<OsString> {
-    if let Some(chromium) = env::var_os("CHROMIUM").filter(|value| !value.is_empty()) {
+/// Runs the tests that build a site with Hugo.
+pub fn test_hugo(sh: &Shell) -> Result<()> {
+    packages::require(sh, &[("hugo", "hugo")])?;
+    test(sh, &["--grep", "@hugo"])
+}
+
+/// Uses each function of the page once in Firefox and in WebKit. WebDriver drives them, because
+/// Playwright needs builds of its own for these two.
+pub fn test_engines(sh: &Shell) -> Result<()> {
+    packages::require(sh, &ENGINES)?;
+    let _folder = enter_tests(sh)?;
+    let path = tools::path_with(&tools::GECKODRIVER.provide(sh)?)?;
+    step("Browser tests in Firefox and WebKit", || {
+        let node =
+            cmd!(sh, "xvfb-run --auto-servernum node --test --test-reporter=spec engines.mjs");
+        Ok(node.env("PATH", &path).run()?)
+    })
+}
+
+/// Installs the tests' npm packages, and changes into their folder.
+fn enter_tests(sh: &Shell) -> Result<PushDir<'_>> {
+    tools::require_npm_packages(sh, "tests/browser")?;
+    ensure!(
+        sh.path_exists("dist/index.html"),
+        Missing("there is no site to test. Run `cargo xtask build`.".into())
+    );
+    Ok(sh.push_dir("tests/browser"))
+}
+
+/// Finds Chromium, and installs it if possible.
+fn chromium(sh: &Shell) -> Result<PathBuf> {
+    let chosen = env::var_os("CHROMIUM").filter(|value| !value.is_empty()).map(PathBuf::from);
+    if let Some(chromium) = chosen.or_else(|| CHROMIUM.iter().find_map(|name| which(name).ok())) {
         return Ok(chromium);
     }
-    if let Some(chromium) = CHROMIUM.iter().find_map(|name| on_path(name)) {
-        return Ok(chromium);
-    }
-    if install(sh, "Chromium", &["chromium", "fonts-dejavu-core"])? {
-        return on_path("chromium").context("Debian's package chromium has no program chromium");
-    }
-    bail!(
-        "Chromium is missing: install it (on Debian: `apt-get install chromium`), set CHROMIUM to a \
-         Chromium or Chrome elsewhere, or leave the browser out with `cargo xtask test --no-browser`"
-    )
-}
-
-/// Finds Hugo, and installs it if possible. The tests use it to make a site with embedded figures.
-fn hugo(sh: &Shell) -> Result<OsString> {
-    if on_path("hugo").is_none() {
-        install(sh, "Hugo", &["hugo"])?;
-    }
-    on_path("hugo").context(
-        "Hugo is missing: install it (on Debian: `apt-get install hugo`), or leave the browser out \
-         with `cargo xtask test --no-browser`",
-    )
-}
-
-/// Installs the tests' npm packages, unless they match the lock file.
-///
-/// At the end of an installation, npm writes a lock file of its own into `node_modules`. If that
-/// file is older than ours, the packages are out of date.
-fn require_packages(sh: &Shell) -> Result<()> {
-    tools::require_npm(sh)?;
-    let folder = sh.current_dir();
-    let changed = |file: &str| {
-        let metadata = folder.join(file).metadata();
-        metadata.and_then(|metadata| metadata.modified()).ok()
-    };
-    if changed("node_modules/.package-lock.json") < changed("package-lock.json") {
-        step("Installing the packages of the browser tests", || {
-            Ok(cmd!(sh, "npm ci --no-audit --no-fund").run()?)
-        })?;
-    }
-    Ok(())
+    ensure!(
+        cfg!(target_os = "linux"),
+        Missing("install Chrome or Chromium, or set CHROMIUM to its path.".into())
+    );
+    let fonts = ("fonts-dejavu-core", "/usr/share/fonts/truetype/dejavu");
+    packages::require(sh, &[("chromium", "chromium"), fonts])?;
+    Ok(which("chromium")?)
 }
 
 /// A free port for the tests' server, so that two runs at once do not use the same one.

@@ -55,6 +55,7 @@ fn folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let path = |name| variable(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     path("LOCK_SIMULATOR_CACHE")
         .or_else(|| Some(path("XDG_CACHE_HOME")?.join("lock-simulator")))
+        .or_else(|| Some(path("LOCALAPPDATA")?.join("lock-simulator")))
         .or_else(|| Some(path("HOME")?.join(".cache/lock-simulator")))
 }
 

@@ -1,60 +1,137 @@
-//! Every check of the project. The fastest come first, so that mistakes show early.
+//! Every check of the project, in suites.
 
-use anyhow::Result;
+use std::env;
+
+use anyhow::{Result, ensure};
+use clap::ValueEnum;
 use xshell::{Shell, cmd};
 
-use crate::command::Checks;
+use crate::command::Selection;
+use crate::packages::Missing;
 use crate::step::step;
 use crate::tools::{self, WASM};
 use crate::{browser, conformance, site};
 
-/// Runs the checks that `checks` selects.
-pub fn all(sh: &Shell, checks: Checks) -> Result<()> {
-    tools::require_linters(sh)?;
-    // Without real services, their harness is not even compiled, because that takes more tools.
-    let packages: &[&str] = if checks.servers {
-        conformance::require_services(sh)?;
-        &["--workspace"]
-    } else {
-        &["--workspace", "--exclude", "conformance"]
-    };
-    step("Format", || Ok(cmd!(sh, "cargo fmt --all --check").run()?))?;
-    if !checks.all {
-        step("Lints", || Ok(cmd!(sh, "cargo clippy --lib -- --deny warnings").run()?))?;
-        return step("Quick tests", || Ok(cmd!(sh, "cargo test --lib").run()?));
-    }
-    step("Lints", || {
-        let warnings = ["--", "--deny", "warnings"];
-        Ok(cmd!(sh, "cargo clippy {packages...} --all-targets {warnings...}").run()?)
-    })?;
-    tools::require_wasm_target(sh)?;
-    step("Lints of the browser's side", || {
-        let package = ["--package", "lock-simulator", "--lib", "--bins"];
-        let warnings = ["--", "--deny", "warnings"];
-        Ok(cmd!(sh, "cargo clippy --target {WASM} {package...} {warnings...}").run()?)
-    })?;
-    step("Tests", || {
-        cmd!(sh, "cargo test").run()?;
-        // One package at a time, as later steps run them. Cargo compiles dependencies again if
-        // other packages are selected.
-        cmd!(sh, "cargo test --package xtask").run()?;
-        if checks.servers {
-            cmd!(sh, "cargo test --package conformance").run()?;
+/// Checks that need the same programs. The fastest come first, so that mistakes show early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Suite {
+    /// rustfmt, Clippy and rustdoc.
+    Lints,
+    /// All tests that need nothing but Rust.
+    Native,
+    /// Licences and sources of the dependencies.
+    Dependencies,
+    /// The release build into dist/, which the next three suites test.
+    Build,
+    /// The page in Chromium.
+    Chromium,
+    /// Figures in a site that Hugo builds.
+    Hugo,
+    /// The page in Firefox and WebKit.
+    Engines,
+    /// The code that the page recommends, on real servers.
+    Snippets,
+    /// The model against real lock services.
+    Conformance,
+}
+
+impl Suite {
+    fn run(self, sh: &Shell) -> Result<()> {
+        match self {
+            Suite::Lints => lints(sh),
+            Suite::Native => step("Native tests", || {
+                cmd!(sh, "cargo test --locked --features ssr").run()?;
+                Ok(cmd!(sh, "cargo test --locked --package xtask").run()?)
+            }),
+            Suite::Dependencies => {
+                let deny = tools::CARGO_DENY.provide(sh)?;
+                // Advisories change without a commit and need GitHub, so a workflow checks them.
+                step("Dependencies", || {
+                    Ok(cmd!(sh, "{deny} --workspace --locked check bans licenses sources").run()?)
+                })
+            }
+            Suite::Build => site::build(sh),
+            Suite::Chromium => browser::test(sh, &["--grep-invert", "@hugo"]),
+            Suite::Hugo => browser::test_hugo(sh),
+            Suite::Engines => browser::test_engines(sh),
+            Suite::Snippets => conformance::test_snippets(sh),
+            Suite::Conformance => conformance::test(sh),
         }
-        Ok(())
-    })?;
-    step("Documentation", || {
-        Ok(cmd!(sh, "cargo doc {packages...} --no-deps")
-            .env("RUSTDOCFLAGS", "--deny warnings")
-            .run()?)
-    })?;
-    site::build(sh)?;
-    if checks.browser {
-        browser::test(sh, &[])?;
     }
-    if checks.servers {
-        conformance::try_snippets(sh)?;
-        conformance::run(sh, &[])?;
-    }
+}
+
+/// Runs the selected suites, and lists those for which this machine lacks something.
+pub fn run(sh: &Shell, selection: &Selection) -> Result<()> {
+    let suites = Suite::value_variants().iter().copied().filter(|it| selection.includes(*it));
+    let is_ci = env::var("CI").is_ok_and(|value| value == "true");
+    println!("{}", run_each(suites, is_ci, |suite| suite.run(sh))?);
     Ok(())
+}
+
+/// Stops at the first failure. Returns the summary.
+fn run_each(
+    suites: impl IntoIterator<Item = Suite>,
+    is_ci: bool,
+    mut run: impl FnMut(Suite) -> Result<()>,
+) -> Result<String> {
+    let mut left_out = String::new();
+    for suite in suites {
+        if let Err(error) = run(suite) {
+            left_out += &format!("\n  {suite:?}: {}", error.downcast::<Missing>()?);
+        }
+    }
+    if left_out.is_empty() {
+        return Ok("All selected checks passed.".into());
+    }
+    ensure!(!is_ci, "with CI=true, only a flag may exclude a suite. Left out:{left_out}");
+    Ok(format!("The checks that ran passed. Left out:{left_out}"))
+}
+
+fn lints(sh: &Shell) -> Result<()> {
+    tools::require_linters(sh)?;
+    tools::require_wasm_target(sh)?;
+    step("Lints", || {
+        cmd!(sh, "cargo fmt --all --check").run()?;
+        lint(sh, &["--features", "ssr"])?;
+        lint(sh, &["--package", "xtask"])?;
+        let page = ["--target", WASM, "--no-default-features", "--features", "csr"];
+        Ok(cmd!(sh, "cargo clippy --locked {page...} -- --deny warnings").run()?)
+    })
+}
+
+/// Runs Clippy and rustdoc on the package and features that `options` select.
+pub fn lint(sh: &Shell, options: &[&str]) -> Result<()> {
+    cmd!(sh, "cargo clippy --locked {options...} --all-targets -- --deny warnings").run()?;
+    let rustdoc = cmd!(sh, "cargo doc --locked {options...} --no-deps");
+    Ok(rustdoc.env("RUSTDOCFLAGS", "--deny warnings").run()?)
+}
+
+#[cfg(test)]
+mod tests {
+    use anyhow::bail;
+
+    use super::*;
+
+    const SUITES: [Suite; 2] = [Suite::Hugo, Suite::Engines];
+
+    fn lacks_a_program(suite: Suite) -> Result<()> {
+        Err(Missing(format!("get {suite:?}")).into())
+    }
+
+    #[test]
+    fn a_suite_that_cannot_run_is_listed_and_the_next_one_is_tried() {
+        let summary = run_each(SUITES, false, lacks_a_program).expect("nothing failed");
+        assert!(summary.ends_with("Hugo: get Hugo\n  Engines: get Engines"), "{summary}");
+    }
+
+    #[test]
+    fn in_ci_a_suite_that_cannot_run_is_a_failure() {
+        assert!(run_each(SUITES, true, lacks_a_program).is_err());
+        assert!(run_each(SUITES, true, |_| Ok(())).is_ok());
+    }
+
+    #[test]
+    fn a_failure_is_never_taken_for_a_missing_program() {
+        assert!(run_each(SUITES, false, |_| bail!("a test failed")).is_err());
+    }
 }

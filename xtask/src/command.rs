@@ -1,97 +1,82 @@
 //! The command line.
 
-/// The help text. It is also shown if the command is unknown.
-pub const USAGE: &str = "\
-Usage: cargo xtask <command>
+use clap::{Args, Parser};
 
-Commands:
-  serve [--port N]     Build the site and serve it on this machine; rebuild it on every change
-  build                Build the site into dist/
-  test [--quick | --no-browser --no-servers]
-                       Run every check, as a push does; only the quick ones; or leave
-                       out what needs a browser or real lock services
-  browser [-- ARGS]    Run only the browser tests, on the site that is in dist/;
-                       Playwright gets ARGS
-  conformance [ARGS]   Compare the model with real lock services: a sample of the
-                       table, or as ARGS say (`help` lists what they can be)
-  help                 Show this text
+use crate::check::Suite;
 
-Missing tools are installed into $LOCK_SIMULATOR_CACHE, or else into lock-simulator/
-below $XDG_CACHE_HOME or ~/.cache. $CHROMIUM names the browser that the tests drive.
-";
-
-/// A task, as asked for on the command line.
-#[derive(Debug, PartialEq, Eq)]
+/// Builds, serves and checks the simulator.
+#[derive(Debug, PartialEq, Eq, Parser)]
+#[command(
+    bin_name = "cargo xtask",
+    after_help = "Missing tools are installed into $LOCK_SIMULATOR_CACHE, or else into your cache \
+                  folder.\n$CHROMIUM names the browser that the tests drive."
+)]
 pub enum Command {
-    /// Build the site and serve it.
+    /// Serve the site on this machine, and rebuild it on every change.
     Serve {
-        /// The port to serve on; without one, the first that is free.
+        /// The port. The default is the first free one from 8080 on.
+        #[arg(long)]
         port: Option<u16>,
     },
-    /// Build the site.
+    /// Build the site into dist/.
     Build,
-    /// Run every check.
-    Test(Checks),
-    /// Run only the browser tests.
+    /// Write the generated files, and the generated parts of the documents.
+    Codegen,
+    /// Run every check that can run here. With CI=true, a check that cannot run is a failure.
+    Test(Selection),
+    /// Test the site in dist/ with Chromium.
     Browser {
         /// Arguments for Playwright.
+        #[arg(last = true)]
         arguments: Vec<String>,
     },
     /// Compare the model with real lock services.
+    #[command(disable_help_flag = true)]
     Conformance {
-        /// Arguments for the program in `conformance`.
+        /// Arguments for the harness. `--help` lists them.
+        #[arg(allow_hyphen_values = true)]
         arguments: Vec<String>,
     },
-    /// Show how to use the program.
-    Help,
 }
 
-/// Which checks `test` runs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Checks {
-    /// Whether all checks are run, or only the quick ones.
-    pub all: bool,
-    /// Whether the tests in a browser are run.
-    pub browser: bool,
-    /// Whether the model is compared with real lock services.
-    pub servers: bool,
+/// Which suites `test` runs.
+#[derive(Debug, PartialEq, Eq, Args)]
+pub struct Selection {
+    /// Only the lints and all native tests.
+    #[arg(long, conflicts_with = "only")]
+    quick: bool,
+    /// Only these suites.
+    #[arg(long, value_delimiter = ',', value_name = "SUITES")]
+    only: Vec<Suite>,
+    /// Leave out the suites that need a browser.
+    #[arg(long)]
+    no_browser: bool,
+    /// Leave out the suites that need real servers.
+    #[arg(long)]
+    no_servers: bool,
 }
 
-impl Command {
-    /// Reads the arguments. Returns `None` if they are not a command.
-    pub fn parse(arguments: impl IntoIterator<Item = String>) -> Option<Command> {
-        let arguments: Vec<String> = arguments.into_iter().collect();
-        let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        Some(match words.as_slice() {
-            ["serve"] => Command::Serve { port: None },
-            ["serve", "--port", port] => Command::Serve { port: Some(port.parse().ok()?) },
-            ["build"] => Command::Build,
-            ["test", "--quick"] => {
-                Command::Test(Checks { all: false, browser: false, servers: false })
-            }
-            ["test", without @ ..] => {
-                let known = ["--no-browser", "--no-servers"];
-                if !without.iter().all(|word| known.contains(word)) {
-                    return None;
-                }
-                let [browser, servers] = known.map(|word| !without.contains(&word));
-                Command::Test(Checks { all: true, browser, servers })
-            }
-            ["browser"] => Command::Browser { arguments: Vec::new() },
-            ["browser", "--", ..] => Command::Browser { arguments: arguments[2..].to_vec() },
-            ["conformance", ..] => Command::Conformance { arguments: arguments[1..].to_vec() },
-            ["help" | "--help" | "-h"] => Command::Help,
-            _ => return None,
-        })
+impl Selection {
+    /// Whether the flags ask for a suite.
+    pub fn includes(&self, suite: Suite) -> bool {
+        let is_excluded = match suite {
+            Suite::Lints | Suite::Native => false,
+            Suite::Dependencies | Suite::Build => self.quick,
+            Suite::Chromium | Suite::Hugo | Suite::Engines => self.quick || self.no_browser,
+            Suite::Snippets | Suite::Conformance => self.quick || self.no_servers,
+        };
+        !is_excluded && (self.only.is_empty() || self.only.contains(&suite))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use clap::ValueEnum as _;
+
     use super::*;
 
     fn parse(line: &str) -> Option<Command> {
-        Command::parse(line.split_whitespace().map(String::from))
+        Command::try_parse_from(["xtask"].into_iter().chain(line.split_whitespace())).ok()
     }
 
     #[test]
@@ -102,12 +87,19 @@ mod tests {
 
     #[test]
     fn test_runs_all_checks_but_those_left_out() {
-        let test = |browser, servers| Some(Command::Test(Checks { all: true, browser, servers }));
-        let quick = Checks { all: false, browser: false, servers: false };
-        assert_eq!(parse("test --quick"), Some(Command::Test(quick)));
-        assert_eq!(parse("test"), test(true, true));
-        assert_eq!(parse("test --no-browser"), test(false, true));
-        assert_eq!(parse("test --no-servers --no-browser"), test(false, false));
+        use Suite::*;
+        let suites = |line| -> Vec<Suite> {
+            let Some(Command::Test(selection)) = parse(line) else { panic!("{line}") };
+            Suite::value_variants().iter().copied().filter(|it| selection.includes(*it)).collect()
+        };
+        assert_eq!(suites("test"), Suite::value_variants());
+        assert_eq!(suites("test --quick"), [Lints, Native]);
+        assert_eq!(suites("test --only engines,build"), [Build, Engines]);
+        assert_eq!(
+            suites("test --no-browser"),
+            [Lints, Native, Dependencies, Build, Snippets, Conformance]
+        );
+        assert_eq!(suites("test --no-servers --no-browser"), [Lints, Native, Dependencies, Build]);
     }
 
     #[test]

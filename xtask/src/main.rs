@@ -3,11 +3,7 @@
 //! Run as `cargo xtask <command>`. A command first installs the tools that it needs and that are
 //! missing, most of them into a cache folder of this project.
 
-#![allow(
-    clippy::disallowed_methods,
-    clippy::disallowed_types,
-    reason = "only the simulator must work without the clock and the file system"
-)]
+#![expect(clippy::disallowed_methods, reason = "only the simulator must work without the clock")]
 
 mod address;
 mod browser;
@@ -15,7 +11,6 @@ mod cache;
 mod check;
 mod command;
 mod conformance;
-mod engines;
 mod packages;
 mod release;
 mod site;
@@ -29,24 +24,13 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result};
+use clap::Parser as _;
 use xshell::Shell;
 
-use command::{Command, USAGE};
+use command::Command;
 
 fn main() -> ExitCode {
-    if split::is_called() {
-        return end(split::run());
-    }
-    let Some(command) = Command::parse(env::args().skip(1)) else {
-        eprint!("{USAGE}");
-        return ExitCode::from(2);
-    };
-    end(run(&command))
-}
-
-/// Prints the error, if there is one, and returns the exit code.
-fn end(result: Result<()>) -> ExitCode {
-    match result {
+    match run(&Command::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("error: {error:#}");
@@ -62,13 +46,10 @@ fn run(command: &Command) -> Result<()> {
     match command {
         Command::Serve { port } => site::serve(&sh, *port),
         Command::Build => site::build(&sh),
-        Command::Test(parts) => check::all(&sh, *parts),
+        Command::Codegen => site::codegen(&sh, &[]),
+        Command::Test(selection) => check::run(&sh, selection),
         Command::Browser { arguments } => browser::test(&sh, arguments),
         Command::Conformance { arguments } => conformance::run(&sh, arguments),
-        Command::Help => {
-            print!("{USAGE}");
-            Ok(())
-        }
     }
 }
 

@@ -1,35 +1,56 @@
 //! Programs that come with the system's own packages.
 
-use std::env;
-use std::ffi::OsString;
+use std::fmt;
+use std::path::Path;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
+use which::which;
 use xshell::{Shell, cmd};
 
 use crate::step::step;
 
-/// The path of a program, if there is one of this name.
-pub fn on_path(name: &str) -> Option<OsString> {
-    let path = env::var_os("PATH")?;
-    env::split_paths(&path)
-        .map(|folder| folder.join(name))
-        .find(|program| program.is_file())
-        .map(Into::into)
+/// This machine lacks something that cannot be installed from here. The text says how to get it.
+#[derive(Debug)]
+pub struct Missing(pub String);
+
+impl fmt::Display for Missing {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&self.0)
+    }
 }
 
-/// Installs Debian packages with apt. Returns false if there is no apt or the user is not root.
-pub fn install(sh: &Shell, what: &str, packages: &[&str]) -> Result<bool> {
-    let root = cmd!(sh, "id -u").quiet().read().is_ok_and(|id| id == "0");
-    if !root || on_path("apt-get").is_none() {
-        return Ok(false);
+impl std::error::Error for Missing {}
+
+/// The name of a Debian package, and a program on the `PATH` or an absolute path that it provides.
+pub type Package = (&'static str, &'static str);
+
+/// Installs the packages that are missing.
+///
+/// # Errors
+///
+/// [`Missing`], unless the user is root and apt has all of them.
+pub fn require(sh: &Shell, packages: &[Package]) -> Result<()> {
+    let is_there = |file: &str| {
+        if file.starts_with('/') { Path::new(file).exists() } else { which(file).is_ok() }
+    };
+    let missing = packages.iter().filter(|(_, file)| !is_there(file));
+    let names: &Vec<&str> = &missing.map(|(name, _)| *name).collect();
+    if names.is_empty() {
+        return Ok(());
     }
-    step(&format!("Installing {what}"), || {
+    let list = names.join(" ");
+    let missing =
+        || Missing(format!("packages are missing. On Debian 12: `sudo apt-get install {list}`"));
+    let is_root = || cmd!(sh, "id -u").quiet().read().is_ok_and(|id| id == "0");
+    ensure!(which("apt-get").is_ok() && is_root(), missing());
+    step(&format!("Installing {list}"), || {
         cmd!(sh, "apt-get update").run()?;
-        cmd!(sh, "apt-get install --yes --no-install-recommends {packages...}")
+        let trial = cmd!(sh, "apt-get install --simulate {names...}").quiet().ignore_stdout();
+        ensure!(trial.run().is_ok(), missing());
+        Ok(cmd!(sh, "apt-get install --yes --no-install-recommends {names...}")
             .env("DEBIAN_FRONTEND", "noninteractive")
             // At this run level, Debian does not start the services that it installs.
             .env("RUNLEVEL", "1")
-            .run()?;
-        Ok(true)
+            .run()?)
     })
 }

@@ -4,15 +4,14 @@
 //! cache and no open tab mixes the files of two releases. Each page also gets a content security
 //! policy.
 
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
-use crate::address;
 use crate::step::step;
+use crate::{address, tools};
 
 /// The files in `dist/` that the page loads.
 const FILES: [&str; 6] = [
@@ -24,21 +23,19 @@ const FILES: [&str; 6] = [
     "lock-simulator_bg.wasm",
 ];
 
-/// The folder with the parts of the program, which lies beside it.
-const PARTS: &str = "snippets";
-
 /// The content security policy: pages may load and run only the site's own files.
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' \
                       'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; manifest-src \
                       'self'; worker-src 'self'; frame-src 'self'; base-uri 'self'; form-action 'none'";
 
 /// Makes a release of the site in `dist/`. `address` is where it will be published, if known.
-pub fn finish(sh: &Shell, path: &OsString, address: Option<&str>) -> Result<()> {
+pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
     step("Making a release of it", || {
-        for script in ["start.js", "sw.js", "v1/embed.js", "v1/figure.js"] {
+        let esbuild = tools::npm_program(sh, "esbuild")?;
+        for script in ["lock-simulator.js", "start.js", "sw.js", "v1/embed.js", "v1/figure.js"] {
             let file = Path::new("dist").join(script);
-            let minify = cmd!(sh, "esbuild {file} --minify --target=es2022 --charset=utf8");
-            sh.write_file(&file, minify.env("PATH", path).quiet().read()?)?;
+            let minify = cmd!(sh, "{esbuild} {file} --minify --target=es2022 --charset=utf8");
+            sh.write_file(&file, minify.quiet().read()?)?;
         }
         let folder = move_files(sh)?;
         let is_page = |file: &PathBuf| file.extension().is_some_and(|it| it == "html");
@@ -53,20 +50,22 @@ pub fn finish(sh: &Shell, path: &OsString, address: Option<&str>) -> Result<()> 
     })
 }
 
-/// Moves the files into their folder, and returns its name.
+/// Moves the files and the program's chunks into their folder, and returns its name.
 fn move_files(sh: &Shell) -> Result<String> {
+    let mut files = sh.read_dir("dist")?;
+    files.retain(|file| {
+        FILES.iter().any(|name| file.ends_with(name))
+            || file.extension().is_some_and(|it| it == "wasm")
+    });
     let mut hash = Sha256::new();
-    let parts = sh.read_dir(Path::new("dist").join(PARTS))?;
-    let files = FILES.iter().map(|file| Path::new("dist").join(file)).chain(parts);
-    for file in files {
+    for file in &files {
         hash.update(Sha256::digest(sh.read_binary_file(file)?));
     }
-    let mut folder = format!("app-{:x}", hash.finalize());
-    folder.truncate("app-".len() + 16);
-    let (from, to) = (sh.current_dir().join("dist"), sh.current_dir().join("dist").join(&folder));
-    sh.create_dir(&to)?;
-    for file in FILES.into_iter().chain([PARTS]) {
-        std::fs::rename(from.join(file), to.join(file))?;
+    let folder = format!("app-{:.16x}", hash.finalize());
+    let to = sh.create_dir(Path::new("dist").join(&folder))?;
+    for file in files {
+        sh.copy_file(&file, &to)?;
+        sh.remove_path(file)?;
     }
     Ok(folder)
 }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use futures::future::join_all;
 use redis::aio::MultiplexedConnection;
-use redis::{Cmd, RedisResult, Value};
+use redis::{Cmd, Value};
 use tokio::time::{sleep, timeout};
 
 use super::Attempt;
@@ -24,6 +24,9 @@ const RELEASE: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
 const EXTEND: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
                       return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end";
 
+/// How long it may take to connect to a server.
+const CONNECT: Duration = Duration::from_millis(500);
+
 /// The protocol of one client.
 pub struct Lock {
     servers: Vec<Server>,
@@ -38,19 +41,21 @@ struct Server {
 }
 
 impl Server {
-    async fn ask(&self, command: &Cmd) -> RedisResult<Value> {
+    /// Waits at most `patience` for the answer. Connecting has a limit of its own: its round trips
+    /// would use up Redlock's 50 ms, and a server that has just restarted would count as silent.
+    async fn ask(&self, command: &Cmd, patience: Duration) -> Result<Value> {
         let open = self.connection.lock().unwrap_or_else(PoisonError::into_inner).clone();
         if let Some(mut connection) = open {
-            match command.query_async(&mut connection).await {
+            match timeout(patience, command.query_async(&mut connection)).await? {
                 // The server has dropped the connection since it was last used.
                 Err(error) if error.is_unrecoverable_error() => self.keep(None),
-                answer => return answer,
+                answer => return Ok(answer?),
             }
         }
         let client = redis::Client::open(format!("redis://{}", self.address))?;
-        let mut connection = client.get_multiplexed_async_connection().await?;
+        let mut connection = timeout(CONNECT, client.get_multiplexed_async_connection()).await??;
         self.keep(Some(connection.clone()));
-        command.query_async(&mut connection).await
+        Ok(timeout(patience, command.query_async(&mut connection)).await??)
     }
 
     fn keep(&self, connection: Option<MultiplexedConnection>) {
@@ -71,7 +76,7 @@ impl Lock {
         let server = |&address| Server { address, connection: Mutex::default() };
         let servers: Vec<Server> = order.servers.iter().map(server).collect();
         for server in &servers {
-            server.ask(&redis::cmd("PING")).await.context("Redis does not answer")?;
+            server.ask(&redis::cmd("PING"), CONNECT).await.context("Redis does not answer")?;
         }
         Ok(Lock { servers, order: order.clone(), standing })
     }
@@ -83,12 +88,11 @@ impl Lock {
     /// Asks all servers at once, and waits at most `patience` for each answer.
     async fn put(&self, command: &Cmd, patience: Duration) -> Round {
         let sent = Stamp::now();
-        let asked = self.servers.iter().map(|server| timeout(patience, server.ask(command)));
+        let asked = self.servers.iter().map(|server| server.ask(command, patience));
         let answers = join_all(asked).await;
-        let answered = answers.iter().filter(|answer| matches!(answer, Ok(Ok(_)))).count();
-        let agreed = answers.iter().filter(|answer| {
-            matches!(answer, Ok(Ok(Value::Okay))) || matches!(answer, Ok(Ok(Value::Int(1))))
-        });
+        let answered = answers.iter().filter(|answer| answer.is_ok()).count();
+        let agreed =
+            answers.iter().filter(|answer| matches!(answer, Ok(Value::Okay | Value::Int(1))));
         Round { sent, agreed: agreed.count(), answered }
     }
 

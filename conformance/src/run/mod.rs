@@ -52,6 +52,8 @@ pub struct Observed {
     pub tokens: Vec<(ClientId, u64)>,
     /// The lease that the service has granted to A.
     pub granted: Option<Duration>,
+    /// How often the run was begun again because the machine stood still.
+    pub stalls: u32,
 }
 
 /// If the machine stands still for longer than this during a run, the run shows nothing. A client
@@ -82,7 +84,7 @@ pub async fn run(
         let observed = once(home, &servers, setup, &format!("{lock}-{attempt}")).await;
         let still = stalls.longest();
         if still <= STILL {
-            return observed;
+            return Ok(Observed { stalls: attempt, ..observed? });
         }
         println!("                  made again, since the machine stood still for {still:?}");
     }
@@ -178,7 +180,10 @@ impl Stage {
             let (delay, ended, crashed) = (Duration::ZERO, false, false);
             players.push(Player { client, process, servers, storage, delay, ended, crashed });
         }
-        let keep = matches!(params.profile().protocol, Protocol::Sessions(_));
+        // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
+        let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::ServerCrash { .. });
+        let keep = matches!(params.profile().protocol, Protocol::Sessions(_))
+            || !setup.faults().iter().any(crashes);
         let mut stage = Stage {
             setup,
             servers: servers.clone(),
@@ -385,7 +390,7 @@ impl Stage {
             }
         }
         let granted = self.record.grant(ClientId::A).map(|grant| grant.lease);
-        Observed { trace: self.record.trace(self.setup), tokens, granted }
+        Observed { trace: self.record.trace(self.setup), tokens, granted, stalls: 0 }
     }
 }
 

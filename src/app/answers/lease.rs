@@ -57,10 +57,10 @@ impl Known {
     fn new(page: Page, is_open: Memo<bool>) -> Known {
         let asked = Asked::<planner::Question>::new(page, is_open);
         let wanted = Memo::new(move |_| Some((page.query.get().params, asked.details.get())));
-        let study = Background::<Study>::new(wanted.into(), browser::is_near("answers"));
+        let study = Background::<Study>::new(wanted.into(), browser::is_visible("answers"));
         let (costs, answer) = (RwSignal::new(Vec::new()), RwSignal::new(None));
         let known = Known { page, asked, study, costs, answer };
-        if cfg!(not(target_arch = "wasm32")) {
+        if cfg!(feature = "ssr") {
             known.update();
         }
         // In a task of its own, so that the page can do what else it has to in between.

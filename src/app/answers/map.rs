@@ -83,7 +83,7 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
     });
     let work = Mapped::new(
         Signal::derive(move || is_open.get().then(|| wanted.get())),
-        browser::is_near("answers"),
+        browser::is_visible("answers"),
     );
     let said = move |say: fn(&map::Map) -> String| {
         let map = |work: &MapBuilder| work.map().filter(|map| map.is_finished()).map(say);

@@ -75,7 +75,7 @@ fn Question(
             open=is_open
             on:toggle:target=move |event| toggled(event.target())
         >
-            <summary>
+            <summary data-id=inquiry.word()>
                 {title} " " <strong class:no=move || answer.get().1>{move || answer.get().0}</strong>
             </summary>
             <Show when=move || is_made.get()>{children()}</Show>

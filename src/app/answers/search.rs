@@ -61,7 +61,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     });
     let usual = Background::<search::Search>::new(
         Signal::derive(move || Some(sought.get())),
-        browser::is_near("answers"),
+        browser::is_visible("answers"),
     );
     let found = Memo::new(move |_| {
         let is_over = usual.stage.get() == Stage::Done;

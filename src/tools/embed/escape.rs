@@ -2,12 +2,12 @@
 
 /// Text as the value of an attribute in double quotes, in HTML and in JSX alike.
 pub fn attribute(text: &str) -> String {
-    element(text).replace('"', "&quot;")
+    html_escape::encode_double_quoted_attribute(text).into()
 }
 
 /// Text between tags.
 pub fn element(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    html_escape::encode_text(text).into()
 }
 
 /// Text in brackets in Markdown, with a backslash before whatever would mean something.

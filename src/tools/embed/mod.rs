@@ -3,7 +3,7 @@
 //! Everything here is a function of a query, of the choices, and of the site's address.
 
 mod choices;
-pub mod escape;
+mod escape;
 mod preset;
 mod snippet;
 

@@ -3,7 +3,7 @@ import { expect, test } from "@playwright/test";
 import { open } from "../simulator";
 
 // Written by a native test, which also keeps it up to date.
-const runs: { link: string; steps: string[] }[] = JSON.parse(readFileSync(new URL("../runs-of-chance.json", import.meta.url), "utf8"));
+const runs: { link: string; steps: string[] }[] = JSON.parse(readFileSync(new URL("../generated/runs-of-chance.json", import.meta.url), "utf8"));
 
 for (const { link, steps } of runs) {
   test(`a run with random values has the same steps as in a native build: ${link}`, async ({ page }) => {

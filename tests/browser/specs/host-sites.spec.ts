@@ -20,13 +20,11 @@ async function hasLinkedPicture(page: Page, site: string) {
   await expect(link).toHaveAttribute("href", `${site}v1/?storage=fencing`);
 }
 
-test.describe("a site made with Hugo", () => {
+test.describe("a site made with Hugo", { tag: "@hugo" }, () => {
   test.beforeAll(() => {
-    const program = process.env.HUGO;
-    if (!program) throw new Error("HUGO names no program: run the tests with `cargo xtask browser`");
     const destination = folder("../../../target/sites/hugo");
     const options = ["--noBuildLock", "--cleanDestinationDir", "--destination", destination, "--source", folder("../sites/hugo")];
-    execFileSync(program, options, { stdio: ["ignore", "ignore", "pipe"] });
+    execFileSync("hugo", options, { stdio: ["ignore", "ignore", "pipe"] });
   });
 
   test("shows figures with the shortcode from the guide", async ({ page, baseURL }) => {

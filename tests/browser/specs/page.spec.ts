@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, open, picture, saveData, says, scrollsSideways } from "../simulator";
+import { axe, complaints, holdBack, open, picture, saveData, says, scrollsSideways } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play the story" });
 const next = (page: Page) => page.locator("#simulator .act:visible");
@@ -26,78 +26,102 @@ for (const { width, height } of [
   });
 }
 
-test("the page shows the usual run, and fetches its program when somebody does anything", async ({ page }) => {
+test("the page shows the usual run, and fetches its program at once", { tag: "@smoke" }, async ({ page }) => {
+  const letGo = await holdBack(page, "**/*_bg.wasm");
   await saveData(page);
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(new URL(request.url()).pathname.split("/").at(-1)!));
-  await page.goto("./");
+  await page.goto("./", { waitUntil: "domcontentloaded" });
   await expect(page.locator("#simulator .still:visible svg")).toBeVisible();
   await expect(says(page)).toHaveText("B’s data is lost.");
-  await page.waitForLoadState("networkidle");
-  expect(fetched).not.toContain("lock-simulator_bg.wasm");
-  await page.keyboard.press("Tab");
+  letGo();
   await expect(picture(page)).toBeVisible();
-  expect(fetched).toContain("lock-simulator_bg.wasm");
+  // The program uses what was preloaded.
+  expect(fetched.filter((name) => name.startsWith("lock-simulator")).sort()).toEqual(["lock-simulator.js", "lock-simulator_bg.wasm"]);
   expect(fetched).not.toContain("split_run.wasm");
 });
 
+/** Opens the page without its program. The returned function lets the program come. */
+async function openEarly(page: Page, query = "") {
+  const letGo = await holdBack(page, "**/*_bg.wasm");
+  await page.goto(`./${query}`, { waitUntil: "domcontentloaded" });
+  return async () => {
+    const loaded = page.waitForEvent("requestfinished", (request) => request.url().endsWith("_bg.wasm"));
+    letGo();
+    await loaded;
+  };
+}
+
 test("clicks and choices from before the program has loaded are not lost", async ({ page }) => {
-  await page.route("**/lock-simulator_bg.wasm", async (route) => {
-    await new Promise((later) => setTimeout(later, 1_000));
-    await route.continue();
-  });
-  await page.goto("./");
+  let load = await openEarly(page);
+  await page.getByRole("checkbox", { name: "Repeat" }).check();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
+  await page.locator("#theme").selectOption("dark");
   await expect(says(page)).toHaveText("Loading your run …");
-  await expect(page).toHaveURL(/\?service=redis$/);
-  await page.goto("./?service=redlock&scenario=clock-jump");
+  await load();
+  await expect(page).toHaveURL(/\?service=redis&theme=dark$/);
+  await expect(page.getByRole("checkbox", { name: "Repeat" })).toBeChecked();
+  load = await openEarly(page, "?service=redlock&scenario=clock-jump");
   await page.getByRole("button", { name: "Share" }).click();
+  await load();
   await expect(page.getByRole("textbox", { name: "Link to this run" })).toBeVisible();
-  await page.goto("./");
+  load = await openEarly(page);
   await play(page).click();
   await expect(play(page)).toHaveAttribute("aria-busy", "true");
+  await load();
+  await expect(page.getByRole("button", { name: "Pause" })).toBeFocused();
+});
+
+test("every control of the static page has an id of its own", async ({ page }) => {
+  await openEarly(page);
+  const controls = page.locator("#simulator :is(button, select, input):visible");
+  const ids = await controls.evaluateAll((all) => all.map((control) => control.dataset.id));
+  expect(ids).not.toContain(undefined);
+  expect(new Set(ids).size).toBe(ids.length);
+});
+
+test("a press during which the program arrives is still a click", async ({ page }) => {
+  const load = await openEarly(page);
+  await play(page).hover();
+  await page.mouse.down();
+  await load();
+  await page.waitForTimeout(300);
+  await page.mouse.up();
   await expect(page.getByRole("button", { name: "Pause" })).toBeVisible();
 });
 
-test("a click on a number selects it, so that typing replaces it, also before the program has loaded", async ({ page }) => {
-  await page.goto("./");
+test("a click on a number selects it, so that typing replaces it, also while the program arrives", async ({ page }) => {
+  const load = await openEarly(page);
   const length = page.getByRole("textbox", { name: "For how long, in seconds" });
-  for (const [typed, address] of [["3", /pause=3$/], ["7", /pause=7$/]] as const) {
-    await length.click();
-    await page.keyboard.type(typed);
-    await page.keyboard.press("Enter");
-    await expect(page).toHaveURL(address);
-  }
+  await length.click();
+  await page.keyboard.type("3");
+  await load();
+  await page.keyboard.type(".5\n", { delay: 150 });
+  await expect(page).toHaveURL(/pause=3\.5$/);
+  await length.click();
+  await page.keyboard.type("7\n");
+  await expect(page).toHaveURL(/pause=7$/);
 });
 
 test("while the run of a link is loaded, the page says so", async ({ page }) => {
-  let goOn = () => {};
-  const waits = new Promise<void>((resolve) => (goOn = resolve));
-  await page.route("**/lock-simulator_bg.wasm", async (route) => {
-    await waits;
-    await route.continue();
-  });
-  await page.goto("./?pause=3");
+  const load = await openEarly(page, "?pause=3");
   await expect(says(page)).toHaveText("Loading your run …");
-  goOn();
+  await load();
   await expect(says(page)).toHaveText("Nothing is lost.");
 });
 
 test("a program that cannot be fetched leaves the first run as a picture, and can be tried again", async ({ page }) => {
   await page.route("**/*.wasm", (route) => route.abort());
   await page.goto("./");
-  await page.keyboard.press("Tab");
   await expect(page.getByText("The simulator did not start.")).toBeVisible();
   await expect(page.locator("#simulator .still:visible svg")).toBeVisible();
   await page.unroute("**/*.wasm");
   await page.getByRole("link", { name: "Try again" }).click();
   await expect(page.getByText("The simulator did not start.")).toBeHidden();
-  await page.waitForLoadState();
-  await page.keyboard.press("Tab");
   await expect(picture(page)).toBeVisible();
 });
 
-test("the part for the steps is fetched once, and tried again if that fails", async ({ page }) => {
+test("the part for the steps is fetched once, and tried again if that fails", { tag: "@smoke" }, async ({ page }) => {
   let tries = 0;
   await page.route("**/split_run.wasm", (route) => (++tries === 1 ? route.abort() : route.continue()));
   await open(page, "pause=3");
@@ -187,7 +211,7 @@ test("a reader who wants no motion gets a series of still pictures", async ({ pa
   await expect(says(page)).toHaveText("A gets the lock on a lease of 5 s, and token 33.");
 });
 
-test("words of the sentence are controls, and the address follows", async ({ page }) => {
+test("words of the sentence are controls, and the address follows", { tag: "@smoke" }, async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await expect(page).toHaveURL(/\?service=redis$/);
@@ -316,7 +340,7 @@ test("a run can be compared with another service, and with the run before the la
   await expect(page.locator(".versus")).toContainText("B’s data is lost.");
 });
 
-test("faults are shown as sentences, whose words are controls", async ({ page }) => {
+test("faults are shown as sentences, whose words are controls", { tag: "@smoke" }, async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Add a fault", exact: true }).click();
   const panel = page.getByRole("region", { name: "Add a fault" });
@@ -407,7 +431,7 @@ test("the page does not scroll sideways", async ({ page }) => {
   }
 });
 
-test("the run can be put into another page, and looks there as in the preview", async ({ page, baseURL }) => {
+test("the run can be put into another page, and looks there as in the preview", { tag: "@smoke" }, async ({ page, baseURL }) => {
   await open(page, "service=redis");
   await page.getByRole("button", { name: "Share" }).click();
   const snippet = page.getByRole("textbox", { name: "Snippet" });
@@ -439,7 +463,7 @@ test("a question on the page stops the run, and hides what would tell the answer
 
 test("published links work without complaints, with their comparison and their moment", async ({ page }) => {
   test.slow();
-  const source = await readFile(new URL("../../versions.rs", import.meta.url), "utf8");
+  const source = await readFile(new URL("../../it/link/versions.rs", import.meta.url), "utf8");
   const links = [...source.slice(0, source.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
   expect(links.length).toBeGreaterThan(20);
   for (const link of links) {

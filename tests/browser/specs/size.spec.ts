@@ -5,16 +5,16 @@ import { expect, test } from "@playwright/test";
 import { DIST } from "../release";
 import { picture, saveData } from "../simulator";
 
-// Limits for the transferred data in kB, after gzip: for the page as it opens, and for the page
-// with its program.
-const LIMITS = { page: 40, program: 290 };
+// What the first picture needs, in kB after gzip. The program has no limit: `waits.mjs` measures
+// what its size costs a reader.
+const FIRST_PICTURE = 30;
 
-test(`the page takes at most ${LIMITS.page} kB, and with its program ${LIMITS.program} kB`, async ({ page, baseURL }) => {
+test(`the first picture takes at most ${FIRST_PICTURE} kB, and the size of the program is recorded`, async ({ page, baseURL }) => {
   await saveData(page);
   const requested = new Set<string>();
   page.on("request", (request) => requested.add(request.url().split("?")[0]));
-  const transferred = async (what: string) => {
-    const names = [...requested].filter((url) => url.startsWith(baseURL!)).map((url) => url.slice(baseURL!.length) || "index.html");
+  const transferred = async (what: string, pattern: RegExp) => {
+    const names = [...requested].filter((url) => url.startsWith(baseURL!) && pattern.test(url)).map((url) => url.slice(baseURL!.length) || "index.html");
     const files = await Promise.all(names.map((name) => readFile(join(DIST, name))));
     const sizes = files.map((file) => gzipSync(file, { level: 9 }).length / 1_000);
     const total = sizes.reduce((sum, size) => sum + size);
@@ -22,8 +22,8 @@ test(`the page takes at most ${LIMITS.page} kB, and with its program ${LIMITS.pr
     return total;
   };
   await page.goto("./", { waitUntil: "networkidle" });
-  expect(await transferred("the page")).toBeLessThanOrEqual(LIMITS.page);
-  await page.keyboard.press("Tab");
   await expect(picture(page)).toBeVisible();
-  expect(await transferred("with the program")).toBeLessThanOrEqual(LIMITS.program);
+  expect(await transferred("the first picture", /(\/|\.css)$/)).toBeLessThanOrEqual(FIRST_PICTURE);
+  expect(await transferred("all but the program", /(?<!lock-simulator.*)$/)).toBeLessThanOrEqual(40);
+  await transferred("the program", /lock-simulator/);
 });

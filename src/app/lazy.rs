@@ -1,0 +1,165 @@
+//! Chunks of the program that are fetched when somebody first needs them.
+//!
+//! A build with the feature `split` splits them off (see `xtask/src/split.rs`). Any other has them in
+//! the program from the start.
+
+use std::pin::Pin;
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+
+use super::answers::Answers;
+use super::browser;
+use super::choose::Choose;
+use super::compare::Compare;
+use super::faults::Faults;
+use super::options::{Also, Options};
+use super::page::Page;
+use super::service_table::ServiceTable;
+use super::share::Share;
+use super::steps::Steps;
+
+/// Makes a function that puts a view in the place of what an element shows. Its error says that the
+/// chunk could not be fetched; the next call tries again. Chunks with the same file are fetched together.
+/// What two files share gets a file of its own, so there are few.
+macro_rules! chunk {
+    ($name:ident from $file:ident: $make:expr) => {
+        #[cfg(feature = "split")]
+        #[wasm_split_helpers::wasm_split($file, fallible)]
+        fn $name(
+            place: HtmlElement,
+            page: Page,
+        ) -> Result<(), wasm_split_helpers::SplitLoaderError> {
+            show(place, move || make($make, page));
+            Ok(())
+        }
+
+        #[cfg(not(feature = "split"))]
+        async fn $name(place: HtmlElement, page: Page) -> Result<(), std::convert::Infallible> {
+            show(place, move || make($make, page));
+            Ok(())
+        }
+    };
+}
+
+chunk!(steps from run: |page| view! { <Steps page /> });
+chunk!(options from run: |page| view! { <Options page /> });
+chunk!(also from run: |page| view! { <Also page /> });
+chunk!(compare from run: |page| view! { <Compare page /> });
+chunk!(faults from faults: |page| view! { <Faults page /> });
+chunk!(share from share: |page| view! { <Share page /> });
+chunk!(answers from answers: |page| view! { <Answers page /> });
+chunk!(service_table from choose: |page| view! { <ServiceTable page /> });
+chunk!(choose from choose: |page| view! { <Choose page /> });
+
+fn make<V>(view: impl FnOnce(Page) -> V, page: Page) -> V {
+    view(page)
+}
+
+/// The chunks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Chunk {
+    /// The steps of a run.
+    Steps,
+    /// The settings that are rarely changed.
+    Options,
+    /// Which of them are changed.
+    Also,
+    /// Another run below this one.
+    Compare,
+    /// What goes wrong.
+    Faults,
+    /// What can be taken along.
+    Share,
+    /// The questions about many runs.
+    Answers,
+    /// Every lock in every scenario.
+    ServiceTable,
+    /// Which lock somebody should use.
+    Choose,
+}
+
+/// Resolves to whether the chunk could be loaded.
+type Fetched = Pin<Box<dyn Future<Output = bool>>>;
+
+impl Chunk {
+    fn fetch(self, place: HtmlElement, page: Page) -> Fetched {
+        match self {
+            Chunk::Steps => Box::pin(async move { steps(place, page).await.is_ok() }),
+            Chunk::Options => Box::pin(async move { options(place, page).await.is_ok() }),
+            Chunk::Also => Box::pin(async move { also(place, page).await.is_ok() }),
+            Chunk::Compare => Box::pin(async move { compare(place, page).await.is_ok() }),
+            Chunk::Faults => Box::pin(async move { faults(place, page).await.is_ok() }),
+            Chunk::Share => Box::pin(async move { share(place, page).await.is_ok() }),
+            Chunk::Answers => Box::pin(async move { answers(place, page).await.is_ok() }),
+            Chunk::ServiceTable => {
+                Box::pin(async move { service_table(place, page).await.is_ok() })
+            }
+            Chunk::Choose => Box::pin(async move { choose(place, page).await.is_ok() }),
+        }
+    }
+}
+
+/// Puts a view in the place of what an element shows. The view may look at that while it is made.
+fn show<V: IntoView + 'static>(place: HtmlElement, view: impl FnOnce() -> V + 'static) {
+    let Ok(holder) = document().create_element("div") else {
+        return;
+    };
+    mount_to(holder.clone().unchecked_into(), view).forget();
+    place.replace_children_with_node_1(&holder);
+}
+
+/// Stands in for a chunk that did not load. Any press there tries again.
+#[component]
+fn Failed() -> impl IntoView {
+    view! { <p role="alert">"This could not be loaded. " <button class="txt line">"Try again"</button></p> }
+}
+
+/// Fetches a chunk into its place, unless it is there or on its way.
+pub fn load(chunk: Chunk, place: HtmlElement, page: Page, is_fetched: StoredValue<bool>) {
+    if is_fetched.get_value() {
+        return;
+    }
+    is_fetched.set_value(true);
+    let focused = browser::focused_in(&place);
+    let _ = place.set_attribute("aria-busy", "true");
+    spawn_local(async move {
+        let has_come = chunk.fetch(place.clone(), page).await;
+        let _ = place.remove_attribute("aria-busy");
+        if !has_come {
+            is_fetched.set_value(false);
+            show(place, Failed);
+        } else if let Some(focused) = focused {
+            browser::focus_in(&place, &focused);
+        }
+    });
+}
+
+/// The place of a chunk, which is fetched when it is first wanted.
+#[component]
+pub fn Lazy(
+    page: Page,
+    chunk: Chunk,
+    /// Whether it is wanted now.
+    is_wanted: Memo<bool>,
+    /// What stands there until then, as HTML.
+    #[prop(optional)]
+    html: String,
+) -> impl IntoView {
+    let place = NodeRef::<Div>::new();
+    let is_fetched = StoredValue::new(false);
+    let fetch = move || {
+        if let Some(place) = place.get_untracked().filter(|_| is_wanted.get_untracked()) {
+            load(chunk, (*place).clone(), page, is_fetched);
+        }
+    };
+    Effect::new(move || {
+        if is_wanted.get() {
+            fetch();
+        }
+    });
+    view! { <div node_ref=place inner_html=html on:click=move |_| fetch()></div> }
+}

@@ -1,0 +1,40 @@
+//! Writes the generated files. `cargo xtask codegen` runs it in the root of the repository.
+
+use std::error::Error;
+use std::path::{Path, PathBuf};
+use std::{fs, io};
+
+use clap::Parser;
+use lock_simulator::site;
+
+/// Writes the generated files of the repository.
+#[derive(Parser)]
+struct Arguments {
+    /// Write the pictures and static figures of the presets into this folder instead.
+    #[arg(long, value_name = "FOLDER")]
+    presets: Option<PathBuf>,
+}
+
+fn main() -> Result<(), Box<dyn Error>> {
+    if let Some(folder) = Arguments::parse().presets {
+        return Ok(site::files_of_presets()
+            .try_for_each(|(name, text)| write(&folder.join(name), text.as_bytes()))?);
+    }
+    let root = Path::new(".");
+    for (name, text) in [site::files(root)?, site::documents(root)?].concat() {
+        write(&root.join(name), text.as_bytes())?;
+    }
+    for (name, bitmap) in site::bitmaps() {
+        write(&root.join(name), &bitmap.encode_png()?)?;
+    }
+    Ok(())
+}
+
+/// Leaves a fresh file alone, so that nothing is rebuilt because of it.
+fn write(path: &Path, content: &[u8]) -> io::Result<()> {
+    if fs::read(path).is_ok_and(|old| old == content) {
+        return Ok(());
+    }
+    path.parent().map_or(Ok(()), fs::create_dir_all)?;
+    fs::write(path, content)
+}

@@ -1,0 +1,192 @@
+//! The simulator on the command line.
+
+#![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
+
+use std::io::{self, ErrorKind, Write as _};
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Args, Parser, ValueEnum};
+use indicatif::ProgressBar;
+use lock_simulator::explore::search::{
+    Badness, Bounds, Findings, Kinds, Search, SearchSummary, runs,
+};
+use lock_simulator::link::Query;
+use lock_simulator::show::{Scene, Theme, export, file, phrases, words};
+use serde_json::json;
+
+/// The width of the picture, in pixels.
+const WIDTH: f64 = 960.0;
+
+/// A search shows its progress once it has taken this long.
+const PATIENCE: Duration = Duration::from_millis(300);
+
+const EXAMPLES: &str = "\
+Examples:
+  locksim run 'service=zookeeper&storage=fencing'
+  locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
+  locksim search 'storage=fencing' --faults 2
+  locksim search 'service=redis' --bad double --kinds failover,jump --format json";
+
+/// Simulates a distributed lock, and finds out how it can fail.
+#[derive(Parser)]
+#[command(name = "locksim", version, after_help = EXAMPLES)]
+enum Command {
+    /// Print one run: how it ends, and its steps.
+    #[command(after_help = EXAMPLES)]
+    Run {
+        #[command(flatten)]
+        link: Link,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: RunFormat,
+    },
+    /// Add faults to a run, and find the smallest run that goes wrong.
+    #[command(after_help = EXAMPLES)]
+    Search {
+        #[command(flatten)]
+        link: Link,
+        /// What to look for.
+        #[arg(long, value_parser = violations(), default_value = Bounds::default().bad.word())]
+        bad: Badness,
+        /// How many faults to add at most, from 0 to 4.
+        #[arg(long, value_parser = Bounds::read_most, default_value_t = Bounds::default().most)]
+        faults: u8,
+        /// Which faults to add, or none. There are also lose, back and split.
+        #[arg(
+            long,
+            value_parser = |text: &str| Kinds::read(text, ','),
+            default_value = "pause,crash,delay,cut,jump,restart,failover"
+        )]
+        kinds: Kinds,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: Format,
+    },
+}
+
+#[derive(Args)]
+struct Link {
+    /// An address of the page, or only its query. The default is the page's first run.
+    #[arg(value_name = "LINK", value_parser = parse_link, default_value = "", hide_default_value = true)]
+    query: Query,
+}
+
+#[derive(Clone, Copy, Default, ValueEnum)]
+enum RunFormat {
+    #[default]
+    Text,
+    Json,
+    Svg,
+}
+
+#[derive(Clone, Copy, Default, ValueEnum)]
+enum Format {
+    #[default]
+    Text,
+    Json,
+}
+
+fn main() -> ExitCode {
+    let output = match Command::parse() {
+        Command::Run { link, format } => run(&link.query, format),
+        Command::Search { link, bad, faults, kinds, format } => {
+            search(&link.query, Bounds { bad, most: faults, kinds }, format)
+        }
+    };
+    match writeln!(io::stdout(), "{}", output.trim_end()) {
+        // A reader such as `head` closes the pipe when it has seen enough.
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            eprintln!("error: cannot write the output: {error}");
+            ExitCode::FAILURE
+        }
+        Ok(()) | Err(_) => ExitCode::SUCCESS,
+    }
+}
+
+/// Reads a query or a whole address. The error names every mistake.
+fn parse_link(link: &str) -> Result<Query, String> {
+    let link = link.trim().split('#').next().unwrap_or_default();
+    let text = match link.split_once('?') {
+        Some((page, query)) if !page.contains('=') => query,
+        None if link.contains("://") && !link.contains('=') => "",
+        Some(_) | None => link,
+    };
+    let (query, notices) = Query::parse(text);
+    let mistakes: Vec<String> = notices.iter().map(|notice| notice.mistake()).collect();
+    if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
+}
+
+fn violations() -> impl TypedValueParser<Value = Badness> {
+    let values = Badness::ALL.iter().map(|bad| PossibleValue::new(bad.word()).help(bad.in_words()));
+    PossibleValuesParser::new(values).try_map(|word| Bounds::read_bad(&word))
+}
+
+fn run(query: &Query, format: RunFormat) -> String {
+    let scene = Scene::new(query.setup(), None);
+    let Scene { run, verdict, .. } = &scene;
+    match format {
+        RunFormat::Text => {
+            let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
+            plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.says, verdict.why))
+        }
+        RunFormat::Json => export::json(&run.trace, &query.print()),
+        RunFormat::Svg => file(&scene.still(WIDTH), Theme::Light),
+    }
+}
+
+/// The page's no-break spaces would defeat `grep`.
+fn plain(text: &str) -> String {
+    text.replace('\u{a0}', " ")
+}
+
+fn search(query: &Query, bounds: Bounds, format: Format) -> String {
+    let setup = query.setup();
+    let start = Instant::now();
+    let found = finish_with_progress(Search::new(&setup, bounds));
+    match format {
+        Format::Text => {
+            let summary = SearchSummary::new(&setup, &bounds, &found);
+            let last =
+                found.query().map_or(summary.bounds, |query| format!("locksim run '{query}'"));
+            plain(&format!(
+                "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
+                summary.asked,
+                bounds.bad.in_words(),
+                summary.answer.in_words(),
+                summary.words
+            ))
+        }
+        Format::Json => {
+            let json = json!({
+                "query": query.print(),
+                "bad": bounds.bad.word(),
+                "runs": found.runs,
+                "states": found.states,
+                "seconds": start.elapsed().as_secs_f64(),
+                "bounds": bounds.in_words(&setup),
+                "counterexample": found.query(),
+            });
+            format!("{json:#}")
+        }
+    }
+}
+
+/// The spinner draws on standard error, and only if that is a terminal.
+fn finish_with_progress(mut search: Search) -> Findings {
+    let spinner = ProgressBar::new_spinner();
+    while search.advance(100_000) {
+        if spinner.elapsed() > PATIENCE {
+            let now = search.progress();
+            let percent = now.part * 100.0;
+            spinner.set_message(format!(
+                "Fault {}: {percent:.0} %, {}",
+                now.faults,
+                runs(now.runs)
+            ));
+        }
+    }
+    spinner.finish_and_clear();
+    search.findings()
+}

@@ -1,0 +1,51 @@
+//! Tests of `locksim`, from the outside.
+
+mod run;
+mod search;
+
+use std::process::{Command, Output};
+
+use serde_json::Value;
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_locksim");
+
+fn locksim(command: &str, arguments: &[&str]) -> Output {
+    let mut program = Command::new(PROGRAM);
+    program.arg(command).args(arguments).env("NO_COLOR", "1").output().expect("the program runs")
+}
+
+fn text(bytes: &[u8]) -> &str {
+    std::str::from_utf8(bytes).expect("the program prints text")
+}
+
+/// What a command prints that succeeds without a complaint.
+fn printed(command: &str, arguments: &[&str]) -> String {
+    let output = locksim(command, arguments);
+    assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
+    text(&output.stdout).into()
+}
+
+fn json(command: &str, arguments: &[&str]) -> Value {
+    let printed = printed(command, &[arguments, &["--format", "json"]].concat());
+    serde_json::from_str(&printed).expect("the program prints JSON")
+}
+
+#[test]
+fn every_example_in_the_help_works() {
+    let help = printed("--help", &[]).replace('\'', "");
+    let examples: Vec<&str> =
+        help.lines().filter_map(|line| line.strip_prefix("  locksim ")).collect();
+    assert!(examples.len() >= 4, "{help}");
+    for example in examples {
+        let words: Vec<&str> = example.split(' ').take_while(|word| *word != ">").collect();
+        assert_ne!(printed(words[0], &words[1..]), "");
+    }
+}
+
+#[test]
+fn a_closed_pipe_is_no_error() {
+    let (reader, writer) = std::io::pipe().expect("there is a pipe");
+    drop(reader);
+    let output = Command::new(PROGRAM).arg("run").stdout(writer).output().expect("it runs");
+    assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
+}

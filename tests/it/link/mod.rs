@@ -1,0 +1,4 @@
+//! Tests of `src/link`.
+
+mod queries;
+mod versions;

@@ -1,0 +1,201 @@
+//! Picture and story over random runs.
+
+use crate::support::{custom_setups, setups};
+use lock_simulator::link::Query;
+use lock_simulator::show::{
+    self, Action, Form, Picture, Run, Scene, Shape, Story, Text, View, next, verdict,
+};
+use lock_simulator::sim::{Params, Policy, ServiceKind, Setup};
+use proptest::prelude::{Strategy, prop_oneof};
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+/// The widths in pixels at which a run is drawn, and the form at each.
+const SIZES: [(f64, Form); 7] = [
+    (1_080.0, Form::Wide),
+    (820.0, Form::Wide),
+    (700.0, Form::Low),
+    (358.0, Form::Phone),
+    (288.0, Form::Phone),
+    (360.0, Form::Tiny),
+    (360.0, Form::Thin),
+];
+
+/// The room that the letters of a text take up. The table of widths is a little generous.
+fn room(text: &Text) -> (f64, f64, f64, f64) {
+    let (left, top, right, bottom) = text.bounds();
+    let spare = (right - left) * 0.035;
+    (left + spare, top, right - spare, bottom)
+}
+
+fn overlaps(one: (f64, f64, f64, f64), other: (f64, f64, f64, f64)) -> bool {
+    one.0 < other.2 - 1.0 && one.2 > other.0 + 1.0 && one.1 < other.3 - 1.0 && one.3 > other.1 + 1.0
+}
+
+/// What is wrong with a picture: words over words or over a disc, or cut off.
+fn flaw(picture: &Picture, is_at_rest: bool) -> Option<String> {
+    let texts: Vec<&Text> = picture
+        .shapes
+        .iter()
+        .filter_map(|shape| match shape {
+            Shape::Text(text) if !text.flies => Some(text),
+            _ => None,
+        })
+        .collect();
+    for (place, text) in texts.iter().enumerate() {
+        let area = room(text);
+        if !(area.0.is_finite() && area.1.is_finite()) {
+            return Some(format!("“{}” is nowhere", text.words));
+        }
+        if area.0 < -1.0
+            || area.2 > picture.width + 1.0
+            || area.1 < -1.0
+            || area.3 > picture.height + 1.0
+        {
+            return Some(format!("“{}” is cut off", text.words));
+        }
+        if let Some(other) = texts[..place].iter().find(|other| overlaps(area, room(other))) {
+            return Some(format!("“{}” is over “{}”", text.words, other.words));
+        }
+    }
+    // A message in the air may pass over words.
+    if !is_at_rest {
+        return None;
+    }
+    for (place, shape) in picture.shapes.iter().enumerate() {
+        let Shape::Text(text) = shape else {
+            continue;
+        };
+        let covers = |later: &Shape| match later {
+            Shape::Disc { center: (x, y), radius, .. } if *radius > 4.0 => {
+                overlaps((x - radius, y - radius, x + radius, y + radius), room(text))
+            }
+            _ => false,
+        };
+        if picture.shapes[place..].iter().any(covers) {
+            return Some(format!("a disc covers “{}”", text.words));
+        }
+    }
+    None
+}
+
+fn any_setups() -> impl Strategy<Value = Setup> {
+    prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
+}
+
+fn told_well(run: &Run, story: &Story) -> Result<(), String> {
+    if !(7_900.0..=14_100.0).contains(&story.length) {
+        return Err(format!("the story takes {} ms", story.length));
+    }
+    let long = story.beats.iter().find(|beat| beat.caption.chars().count() > 100);
+    if let Some(beat) = long {
+        return Err(format!("a long caption: {}", beat.caption));
+    }
+    // The judge counts lost updates. The picture finds the blocks that break by itself.
+    let verdict = verdict(run);
+    if verdict.is_bad == run.losers().is_empty() {
+        return Err(format!("{verdict:?}"));
+    }
+    Ok(())
+}
+
+/// Draws a run at each width, at rest and in the middle of its story.
+fn looks_well(run: &Run, story: &Story) -> Result<(), String> {
+    for (width, form) in SIZES {
+        let still = View {
+            has_handles: matches!(form, Form::Wide | Form::Phone),
+            ..View::still(width, form)
+        };
+        let axis = show::axis(&[run], width, form);
+        let moments = [0.35, 0.8].map(|part| story.moment(story.length * part, &axis));
+        let moments = [None, Some(&moments[0]), Some(&moments[1])];
+        for moment in moments {
+            let picture = show::draw(run, &View { moment, ..still.clone() });
+            if let Some(flaw) = flaw(&picture, moment.is_none()) {
+                let now = moment.map(|moment| moment.now);
+                return Err(format!("{form:?}, {width} px, at {now:?}: {flaw}"));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn link(setup: &Setup) -> String {
+    Query { params: *setup.params(), ..Query::default() }.print()
+}
+
+/// How many random runs are looked at.
+const RUNS: usize = 10_000;
+
+#[test]
+fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
+    // Each thread has a seed, so their number must not depend on the machine.
+    let threads = 2;
+    let look = |thread: usize| {
+        let seed = [thread as u8; 32];
+        let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
+        let mut runner = TestRunner::new_with_rng(Config::default(), random);
+        let strategy = any_setups();
+        let mut flaws = Vec::new();
+        for _ in 0..RUNS / threads {
+            let setup = strategy.new_tree(&mut runner).expect("there is a setup").current();
+            let run = Run::of(setup);
+            let story = Story::new(&run);
+            if let Err(flaw) = told_well(&run, &story).and_then(|()| looks_well(&run, &story)) {
+                flaws.push(format!("{flaw}\n  ?{}", link(&setup)));
+            }
+        }
+        flaws
+    };
+    let flaws: Vec<String> = std::thread::scope(|scope| {
+        let threads: Vec<_> =
+            (0..threads).map(|thread| scope.spawn(move || look(thread))).collect();
+        threads.into_iter().flat_map(|thread| thread.join().expect("it ends")).collect()
+    });
+    let some = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(flaws.is_empty(), "{} of {RUNS} runs:\n{some}", flaws.len());
+}
+
+/// How many random pairs of runs are looked at.
+const PAIRS: usize = 400;
+
+#[test]
+fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
+    let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32]);
+    let mut runner = TestRunner::new_with_rng(Config::default(), random);
+    let strategy = any_setups();
+    let mut any = || strategy.new_tree(&mut runner).expect("there is a setup").current();
+    let mut flaws = Vec::new();
+    for pair in 0..PAIRS {
+        let upper = any();
+        // In every other pair, only the check differs.
+        let params = *upper.params();
+        let same = Setup::new(Params { storage: Policy::Conditional, ..params });
+        let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any() };
+        let scene = Scene { other: Some(Run::of(lower)), ..Scene::new(upper, None) };
+        for width in [1_080.0, 820.0, 358.0, 288.0] {
+            if let Some(flaw) = flaw(&scene.still(width), true) {
+                flaws.push(format!("{width} px: {flaw}\n  ?{}\n  ?{}", link(&upper), link(&lower)));
+            }
+        }
+    }
+    let some = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(flaws.is_empty(), "{} flaws:\n{some}", flaws.len());
+}
+
+#[test]
+fn a_button_that_promises_to_save_data_keeps_its_word() {
+    let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
+    let mut runner = TestRunner::new_with_rng(Config::default(), random);
+    let strategy = any_setups();
+    let mut saved = 0;
+    for _ in 0..2_000 {
+        let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
+        if let Action::Remedy(params) = next(&run).action {
+            let cured = Run::of(Setup::new(params).expect("it can be run"));
+            assert!(!run.losers().is_empty() && cured.losers().is_empty(), "{params:?}");
+            saved += 1;
+        }
+    }
+    assert!(saved > 100, "{saved}");
+}

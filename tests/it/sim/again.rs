@@ -1,0 +1,57 @@
+//! Clients that begin again when something has gone wrong.
+
+use crate::support::{A, B, ending, fates, linked};
+use lock_simulator::show::{Run, Story, verdict};
+use lock_simulator::sim::{EventKind, Headline, ServiceKind, Token, Trace};
+
+/// How often clients begin again in a run.
+fn fresh_starts(trace: &Trace) -> usize {
+    trace.events.iter().filter(|event| event.kind == EventKind::StartedOver).count()
+}
+
+#[test]
+fn a_client_whose_write_is_refused_begins_again_with_a_new_token() {
+    let trace = linked("storage=fencing&again=on");
+    assert_eq!(fates(&trace), [(B, true), (A, false), (A, true)]);
+    assert_eq!((ending(&trace), fresh_starts(&trace)), ((Some(A), Headline::Protected), 1));
+    let tokens = crate::support::writes(&trace).into_iter().filter_map(|(write, _)| write.token);
+    assert!(tokens.eq([34, 33, 35].map(Token::from)));
+}
+
+#[test]
+fn a_client_that_loses_its_session_while_it_waits_stands_in_the_queue_once_more() {
+    let link = "scenario=custom&work=30&faults=cut:B-service:1:20";
+    assert_eq!(ending(&linked(link)).1, Headline::Stuck);
+    let again = linked(&[link, "&again=on"].concat());
+    assert_eq!((fates(&again), ending(&again).1), (vec![(A, true), (B, true)], Headline::Safe));
+}
+
+#[test]
+fn a_client_that_finds_its_lock_gone_when_it_gives_it_back_begins_again() {
+    for &service in ServiceKind::ALL {
+        let link = format!("service={}&scenario=overrun&renew=off&again=on", service.word());
+        let trace = linked(&link);
+        assert!(fresh_starts(&trace) > 0, "{service:?}");
+        // Nobody tries for ever.
+        assert!(fresh_starts(&trace) <= 4, "{service:?}");
+    }
+}
+
+#[test]
+fn where_all_goes_well_nobody_begins_again() {
+    for &service in ServiceKind::ALL {
+        let link = format!("service={}&scenario=normal", service.word());
+        let again = linked(&[&link, "&again=on"].concat());
+        assert_eq!(again.events, linked(&link).events, "{service:?}");
+    }
+}
+
+#[test]
+fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
+    let run = Run::of(linked("storage=fencing&again=on").setup);
+    assert!(verdict(&run).why.ends_with("so A began again."), "{:?}", verdict(&run));
+    let story = Story::new(&run);
+    assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
+    let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").setup);
+    assert!(verdict(&vain).why.contains("has to start over"), "{:?}", verdict(&vain));
+}

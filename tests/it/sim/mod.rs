@@ -1,0 +1,17 @@
+//! Tests of `src/sim`.
+
+mod again;
+mod bands;
+mod chubby;
+mod claims;
+mod clocks;
+mod failover;
+mod holders;
+mod messages;
+mod outcomes;
+mod partitions;
+mod promises;
+mod properties;
+mod redlock;
+mod services;
+mod storage;

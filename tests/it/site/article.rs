@@ -1,0 +1,81 @@
+//! The HTML that is there before the program runs, and what it says about runs.
+
+use lock_simulator::explore::table::{Grade, cells, settings};
+use lock_simulator::link::Query;
+use lock_simulator::show::words::stored_name;
+use lock_simulator::sim::{Headline, Outcome, Policy};
+
+use super::{generated, links};
+
+/// What the sentences around each link of the article claim.
+const CLAIMS: [(&str, &str, Headline); 21] = [
+    ("", "from A", Headline::Corrupted),
+    ("pause=3", "from B", Headline::Safe),
+    ("scenario=delay", "from A", Headline::Corrupted),
+    ("scenario=crash", "from B", Headline::Safe),
+    ("scenario=overrun", "from B", Headline::Safe),
+    ("service=redis&scenario=overrun", "from A", Headline::Corrupted),
+    ("scenario=check-pause", "from A", Headline::Corrupted),
+    ("scenario=clock-jump", "from B", Headline::Safe),
+    ("scenario=partition&obey=on", "from B", Headline::Safe),
+    ("storage=fencing", "from B", Headline::Protected),
+    ("storage=fencing&pause=5.2", "from B", Headline::Corrupted),
+    ("storage=fencing&mark=on&pause=5.2", "from B", Headline::Protected),
+    ("storage=conditional", "from B", Headline::Protected),
+    ("storage=conditional&pause=5.2", "from A", Headline::AtRisk),
+    (
+        "service=chubby&storage=fencing&lockdelay=10&sequencer=checked",
+        "from B",
+        Headline::Protected,
+    ),
+    ("service=zookeeper&storage=fencing", "from B", Headline::Protected),
+    ("service=chubby&lockdelay=10", "from B", Headline::AtRisk),
+    ("service=redis&scenario=failover", "from B", Headline::Corrupted),
+    ("service=redlock&scenario=clock-jump", "from B", Headline::Corrupted),
+    ("service=redlock&scenario=clock-jump&clock=slew", "from B", Headline::Safe),
+    ("service=redlock&storage=value", "from B", Headline::Protected),
+];
+
+#[test]
+fn every_run_that_the_article_links_to_ends_as_it_says() {
+    let by_hand = include_str!("../../../src/site/templates/article.html");
+    // The links of the cases are tested with the incidents.
+    for link in links(by_hand).into_iter().filter(|link| !link.starts_with("{{")) {
+        let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
+        let (query, stored, headline) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
+        let outcome = Outcome::of(Query::parse(query).0.setup());
+        assert_eq!(
+            (stored_name(outcome.stored).as_str(), outcome.headline()),
+            (*stored, *headline),
+            "{link}"
+        );
+    }
+}
+
+#[test]
+fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
+    let pages = ["article.html", "table.html", "incidents.html"].map(generated);
+    let links: Vec<String> = pages.iter().flat_map(|page| links(page)).collect();
+    assert!(links.len() > 130, "{}", links.len());
+    for link in links {
+        let (query, notices) = Query::parse(&link);
+        assert!(notices.is_empty(), "{link}: {notices:?}");
+        assert_eq!(query.print(), link);
+    }
+}
+
+#[test]
+fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_none_loses_data() {
+    for (service, scenario) in cells() {
+        let of = |storage| {
+            let query = settings(&Query::default(), service, scenario, storage);
+            Grade::of(&Outcome::of(query.setup()))
+        };
+        assert_ne!(of(Policy::Conditional), Grade::Lost, "{service:?}, {scenario:?}");
+        let is_lost = |(other, scenario)| {
+            let query = settings(&Query::default(), other, scenario, Policy::Any);
+            other == service && Grade::of(&Outcome::of(query.setup())) == Grade::Lost
+        };
+        assert!(cells().any(is_lost), "{service:?} never loses data");
+    }
+}

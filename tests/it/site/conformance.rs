@@ -1,0 +1,144 @@
+//! What the site says about the runs on real servers.
+
+use lock_simulator::conformance::{Difference, LengthResult, Results, RunResult};
+use lock_simulator::link::Query;
+use lock_simulator::site::{conformance as page, tried};
+
+use super::{links, root};
+
+fn recorded() -> Results {
+    let text = std::fs::read(root().join("conformance/results.json")).expect("there are results");
+    serde_json::from_slice(&text).expect("they can be read")
+}
+
+/// Every cell, with three runs that agree.
+fn whole() -> Results {
+    let mut results = Results { earlier: Vec::new(), points: Vec::new(), ..recorded() };
+    for cell in &mut results.cells {
+        (cell.runs, cell.lengths) = (vec![RunResult::default(); 3], Vec::new());
+    }
+    results
+}
+
+fn difference() -> Difference {
+    Difference { what: "the stored value".into(), model: "from B".into(), real: "from A".into() }
+}
+
+#[test]
+fn every_attempt_is_published_and_explains_its_differences() {
+    let results = recorded();
+    let page = page(&results);
+    for attempt in results.attempts() {
+        assert!(
+            attempt.complaints.is_empty() || !attempt.explanation.is_empty(),
+            "{}",
+            attempt.date
+        );
+        assert!(
+            page.contains(&format!(
+                "Of {} runs, {} had",
+                attempt.tally.runs, attempt.tally.outcome
+            ))
+        );
+    }
+}
+
+#[test]
+fn every_cell_links_to_its_run_and_says_how_many_runs_agree() {
+    let results = whole();
+    let page = page(&results);
+    let links = links(&page);
+    for cell in &results.cells {
+        assert_eq!(links.iter().filter(|link| **link == cell.query).count(), 1, "{}", cell.query);
+    }
+    assert_eq!(page.matches("outcome&nbsp;3/3").count(), results.cells.len());
+    assert!(page.contains("We tried 216 combinations"));
+    assert!(!page.contains("What does not agree") && !page.contains("✗"));
+}
+
+#[test]
+fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
+    for link in links(&page(&whole())) {
+        let (query, notices) = Query::parse(&link);
+        assert_eq!((query.print(), notices), (link, Vec::new()));
+    }
+}
+
+#[test]
+fn a_cell_that_does_not_agree_is_named_with_what_differs() {
+    let mut results = whole();
+    results.cells[4].runs[1].outcome.push(difference());
+    let page = page(&results);
+    assert!(page.contains("Of 648 runs, 647 had the model’s outcome, and 648 its timing."));
+    let (_, named) = page.split_once("What does not agree").expect("it is named");
+    let (named, _) = named.split_once("</details>").expect("the list ends");
+    assert_eq!(links(named), [results.cells[4].query.clone()]);
+    assert!(named.contains("the stored value: from B in the model, really from A"));
+}
+
+#[test]
+fn a_point_is_told_with_what_was_measured_and_named_again_if_it_does_not_agree() {
+    for (agreed, times) in [(true, 1), (false, 2)] {
+        let mut point = recorded().points.remove(0);
+        (point.agreed, point.measured) = (agreed, "It stayed.".into());
+        let page = page(&Results { points: vec![point], ..whole() });
+        assert_eq!(page.matches("It stayed.").count(), times);
+    }
+}
+
+#[test]
+fn lengths_of_runs_that_differ_in_the_storage_only_are_told_together() {
+    let mut results = whole();
+    results.cells.retain(|it| ["latency=5", "storage=fencing&latency=5"].contains(&&*it.query));
+    for (cell, most) in results.cells.iter_mut().zip([5_230, 6_250]) {
+        let what = "A holds the lock".into();
+        cell.lengths =
+            vec![LengthResult { what, model: 5_495, least: 5_020, most, from: 4_745, to: 6_245 }];
+    }
+    let page = page(&results);
+    assert_eq!(page.matches("A holds the lock</th><td>5.50</td>").count(), 1);
+    assert!(page.contains("✗</span> 5.02–6.25</td><td>4.75–6.25</td>"), "{page}");
+}
+
+#[test]
+fn text_stays_text() {
+    let mut results = whole();
+    results.cells[0].stored = "<s>\"&".into();
+    results.date = "<i>".into();
+    results.versions.insert("etcd".into(), "<u>".into());
+    let page = page(&results);
+    assert!(page.contains("&#60;s&#62;&#34;&#38;, safe"));
+    assert!(!["<s>", "<i>", "<u>"].iter().any(|tag| page.contains(tag)));
+}
+
+#[test]
+fn the_table_claims_agreement_only_for_the_runs_that_agree() {
+    let mut results = whole();
+    assert!(tried(&results).contains("216 of 216 runs"));
+    results.cells[0].runs[0].outcome.push(difference());
+    assert!(tried(&results).contains("215 of 216 runs"));
+    assert!(tried(&results).contains("We did not run Chubby."));
+}
+
+#[test]
+fn a_run_with_other_settings_than_those_of_the_page_confirms_nothing() {
+    let mut results = whole();
+    results.cells.retain(|cell| cell.lease == "2");
+    assert!(tried(&results).contains(" 0 of 0 runs"));
+}
+
+#[test]
+fn every_element_of_the_page_is_closed() {
+    let page = page(&whole());
+    let mut open: Vec<&str> = Vec::new();
+    for tag in page.split('<').skip(2) {
+        let (tag, _) = tag.split_once('>').expect("a tag ends");
+        match tag.strip_prefix('/') {
+            Some(name) => assert_eq!(open.pop(), Some(name)),
+            None if tag.ends_with('/') => {}
+            None => open.extend(tag.split(' ').next()),
+        }
+        open.retain(|name| !["meta", "base", "link"].contains(name));
+    }
+    assert!(open.is_empty(), "{open:?}");
+}

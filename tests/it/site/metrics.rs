@@ -1,0 +1,40 @@
+//! The layout's table of widths, against a real font. The tests for overlapping words rely on it.
+
+use std::sync::Arc;
+
+use lock_simulator::show::{Scene, Shape, width};
+use lock_simulator::site::presets;
+use resvg::usvg::fontdb::Database;
+use resvg::usvg::{Options, Tree};
+
+#[test]
+fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
+    let mut fonts = Database::new();
+    fonts.load_font_data(dejavu::sans::regular().into());
+    fonts.load_font_data(dejavu::sans::bold().into());
+    let options = Options {
+        fontdb: Arc::new(fonts),
+        font_family: "DejaVu Sans".into(),
+        ..Options::default()
+    };
+    let shapes =
+        presets().into_values().flat_map(|it| Scene::new(it.setup(), None).still(1_080.0).shapes);
+    let labels: std::collections::BTreeSet<_> = shapes
+        .filter_map(|shape| match shape {
+            Shape::Text(text) => Some((text.words, text.size, text.is_bold)),
+            _ => None,
+        })
+        .collect();
+    assert!(labels.len() > 30);
+    for (words, size, is_bold) in labels {
+        let (weight, text) = (if is_bold { 700 } else { 400 }, html_escape::encode_text(&words));
+        let svg = format!(
+            "<svg xmlns='http://www.w3.org/2000/svg'><text font-size='{size}' font-weight='{weight}'>{text}</text></svg>"
+        );
+        let real =
+            f64::from(Tree::from_str(&svg, &options).expect("SVG").root().bounding_box().width());
+        let assumed = width(&words, size, is_bold);
+        // A pixel on each side does not count as an overlap.
+        assert!(real > 0.0 && real <= assumed + 2.0, "{words}: {real} px, not {assumed}");
+    }
+}
