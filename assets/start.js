@@ -14,7 +14,7 @@ if (!isFigure) {
 }
 
 // The program replaces the simulator's controls. Each has the same `data-id` before and after.
-const successor = (control) => (control.isConnected ? control : place.querySelector(`[data-id="${control.dataset.id}"]`));
+const successor = (control) => (control.isConnected ? control : document.querySelector(`[data-id="${control.dataset.id}"]`));
 const queue = [];
 const recording = new AbortController();
 let isTyping = false;
@@ -69,7 +69,7 @@ async function start() {
   const [program, code] = await Promise.all([import(at(script)), fetch(at(wasm))]);
   await program.default({ module_or_path: code });
   // A control that is replaced now would lose half a number, a click or its open list.
-  while (isTyping || place.querySelector(":is(button:active, input:active, a:active, select:open)"))
+  while (isTyping || document.querySelector(":is(button:active, input:active, a:active, select:open)"))
     await new Promise((resolve) => setTimeout(resolve, 20));
   recording.abort();
   const focused = document.activeElement;

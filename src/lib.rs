@@ -1,7 +1,8 @@
 //! A simulator of distributed locks.
 //!
 //! Each part uses only those before it: [`sim`] runs a setup and records what happens, [`link`] reads
-//! setups from links. [`show`] turns a run into sentences, a picture and a story. [`explore`] answers
+//! setups from links, and [`diagnosis`] finds what went wrong and why.
+//! [`show`] turns a run into sentences, a picture and a story. [`explore`] answers
 //! questions about many runs at once. [`tools`] changes a run, puts another one below it, and writes
 //! snippets for other pages. `app` is the page as Leptos components, and `site` makes the HTML that is
 //! there before the program runs. These two need the feature `csr` or `ssr`.
@@ -12,6 +13,7 @@
 #[cfg(feature = "ui")]
 pub mod app;
 pub mod conformance;
+pub mod diagnosis;
 pub mod explore;
 pub mod link;
 pub mod show;

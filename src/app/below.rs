@@ -6,9 +6,10 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
 use super::browser;
-use super::lazy::{Chunk, load};
+use super::lazy::{Chunk, load, show};
 use super::live::Live;
 use super::page::{Change, Page};
+use super::sentence::OwnLock;
 use crate::link::{Query, ThemeChoice, View};
 use crate::sim::Params;
 
@@ -24,6 +25,9 @@ pub fn follow(page: Page) {
     Effect::new(move || {
         for (id, chunk) in PLACES {
             take_over(page, id, chunk);
+        }
+        if let Some(place) = document().get_element_by_id("own-lock") {
+            show(place.unchecked_into(), move || view! { <OwnLock page /> });
         }
         follow_theme(page);
         let figures: Figures = StoredValue::new_local(Vec::new());
@@ -65,13 +69,10 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
     let near = browser::is_visible(id);
     let says_something_else = Memo::new(move |_| {
         let query = page.query.get();
-        let usual = Params::default();
-        let is_other = if chunk == Chunk::Choose {
-            query.params.service != usual.service
-        } else {
-            query.params != usual
-        };
-        is_other && near.get() || chunk == Chunk::Answers && query.view.ask.is_some()
+        let is_other = query.params != Params::default();
+        // The answers have buttons, which need the chunk before they are pressed.
+        (is_other || chunk == Chunk::Answers) && near.get()
+            || chunk == Chunk::Answers && query.view.ask.is_some()
     });
     let is_fetched = StoredValue::new(false);
     let fetch = {
@@ -120,8 +121,11 @@ fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
     let asks = to.view.ask.is_some();
     page.turn(Change::Step, to);
     match document().get_element_by_id("own").filter(|_| asks) {
-        Some(questions) => questions.scroll_into_view(),
-        None => browser::show_stage(),
+        Some(questions) => {
+            browser::focus("#own-title");
+            questions.scroll_into_view();
+        }
+        None => browser::go_to_run(),
     }
 }
 

@@ -67,11 +67,6 @@ pub fn capture_pointer(event: &web_sys::PointerEvent) {
     }
 }
 
-/// The number that somebody has typed. Many people write a comma where others write a point.
-pub fn typed(input: &web_sys::HtmlInputElement) -> String {
-    input.value().trim().replace(',', ".")
-}
-
 /// Selects a number that somebody has clicked, so that typing replaces it.
 pub fn select_number(input: &web_sys::HtmlInputElement) {
     if input.selection_start() == input.selection_end() {
@@ -97,6 +92,19 @@ pub fn show_stage() {
         options.set_block(web_sys::ScrollLogicalPosition::Nearest);
         stage.scroll_into_view_with_scroll_into_view_options(&options);
     }
+}
+
+/// Moves the focus to an element, and scrolls to it.
+pub fn focus(selector: &str) {
+    if let Ok(Some(element)) = document().query_selector(selector) {
+        let _ = element.unchecked_into::<web_sys::HtmlElement>().focus();
+    }
+}
+
+/// Takes the reader to the run at the top of the page, focus and all.
+pub fn go_to_run() {
+    focus("#simulator .play");
+    show_stage();
 }
 
 /// The question that is open in the page before the program takes it over.

@@ -35,12 +35,14 @@ pub fn Caption(page: Page) -> impl IntoView {
     };
     let says = move || match &page.sight.get().moment {
         Some(moment) => moment.caption.clone(),
-        None => page.verdict().says,
+        None => page.verdict().title,
     };
     let was_right =
         move || page.asked.get().is_some_and(|asked| asked.given == Some(asked.question.right));
     let why = move || match is_at_rest() && question().is_none() {
-        true => [if was_right() { "You were right. " } else { "" }, &page.verdict().why].concat(),
+        true => {
+            [if was_right() { "You were right. " } else { "" }, &page.verdict().reason].concat()
+        }
         false => String::new(),
     };
     // One button for both, so that it keeps the focus.

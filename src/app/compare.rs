@@ -155,7 +155,7 @@ fn both(page: Page, scene: &Arc<Scene>, shown: Option<Against>) -> impl IntoView
             None => names(&query, &other)[1].clone(),
         };
         let verdict = verdict(run);
-        view! { " Below (" {name} "): " <b class:no=verdict.is_bad>{verdict.says}</b> }
+        view! { " Below (" {name} "): " <b class:no=verdict.is_bad>{verdict.title}</b> }
     });
     let above = scene.verdict.clone();
     below.map(|below| view! { "Above: " <b class:no=above.is_bad>{above.says}</b> {below} })

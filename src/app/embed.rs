@@ -4,8 +4,8 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::share::copy;
+use crate::link::Subject;
 use crate::link::{Query, ThemeChoice};
-use crate::sim::Subject;
 use crate::tools::embed::{Choices, Form, Freedom, address, file, height, site, snippet};
 
 /// The colours that a figure can have.

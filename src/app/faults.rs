@@ -214,18 +214,12 @@ fn Seconds(
 ) -> impl IntoView {
     let printed = move || value.get().map(|value| value.to_string()).unwrap_or_default();
     let change = move |input: web_sys::HtmlInputElement| {
-        let entered = browser::typed(&input);
         let (least, most) = range();
-        let kind = Kind::Seconds(least..=most);
-        match kind.parse(&entered).and_then(|value| value.length()) {
-            Some(value) => enter(value),
-            None => {
-                let (range, stays) = (kind.range(), untrack(printed));
-                let says = format!(
-                    "{label}: {entered} is not possible. It can be {range}, and stays at {stays}."
-                );
-                editor.complaints.set(vec![says]);
-            }
+        match Kind::Seconds(least..=most).parse_typed(&input.value()) {
+            Ok(value) => value.length().into_iter().for_each(&enter),
+            Err(why) => editor
+                .complaints
+                .set(vec![format!("{label}: {why} It stays at {}.", untrack(printed))]),
         }
         input.set_value(&untrack(printed));
     };

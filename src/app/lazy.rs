@@ -104,7 +104,7 @@ impl Chunk {
 }
 
 /// Puts a view in the place of what an element shows. The view may look at that while it is made.
-fn show<V: IntoView + 'static>(place: HtmlElement, view: impl FnOnce() -> V + 'static) {
+pub fn show<V: IntoView + 'static>(place: HtmlElement, view: impl FnOnce() -> V + 'static) {
     let Ok(holder) = document().create_element("div") else {
         return;
     };

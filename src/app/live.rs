@@ -31,7 +31,7 @@ pub fn Live(
     let link = move || ["?", &page.query.get().print()].concat();
     let says = move || match &page.sight.get().moment {
         Some(moment) => moment.caption.clone(),
-        None => page.scene.get().verdict.says.clone(),
+        None => page.scene.get().verdict.title.clone(),
     };
     let is_bad = move || match &page.sight.get().moment {
         Some(moment) => page.scene.get().story.beats[moment.beat].kind == BeatKind::Loss,

@@ -4,7 +4,7 @@ use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 
 use super::page::{Change, Page};
-use super::sentence::{enter, read};
+use super::sentence::{FieldError, read};
 use crate::link::schema::{self, Key};
 use crate::link::{KEYS, Kind, Query};
 use crate::show::words::settings;
@@ -130,6 +130,7 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
     let set = move |word: String| {
         page.change(Change::Step, |params: &mut Params| read(key, &word, params));
     };
+    let error = FieldError::new(page);
     let control = match key.kind {
         Kind::Switch => EitherOf3::A(view! {
             <input
@@ -157,7 +158,7 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
                 autocomplete="off"
                 size="5"
                 prop:value=value
-                on:change:target=move |event| enter(page, key, &event.target())
+                on:change:target=move |event| error.enter(page, key, &event.target())
             />
         }),
     };
@@ -177,5 +178,5 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
         let meaning = renewal_meaning(&page.query.get().params);
         view! { <p class="small">{meaning}</p> }
     });
-    view! { <label class=class>{words}</label> {meaning} }
+    view! { <label class=class>{words}</label> {error.view()} {meaning} }
 }

@@ -6,9 +6,9 @@ use leptos::prelude::*;
 use super::browser;
 use super::page::{Change, Page};
 use crate::link::{Key, Query, schema};
-use crate::show::phrases::{happens, seconds, then};
+use crate::show::phrases::{besides_work, happens, seconds, then};
 use crate::show::words::{policy_name, service_name, why_unavailable};
-use crate::sim::{Params, Policy, Scenario, ServiceKind};
+use crate::sim::{ClientId, Job, Params, Policy, Scenario, ServiceKind};
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
 /// readers change more.
@@ -38,6 +38,7 @@ fn Short(page: Page) -> impl IntoView {
             <span class="w" hidden=move || !has_length()>
                 " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
+            {move || besides_work(&page.query.get().params)}
             "."
         </p>
     }
@@ -72,6 +73,7 @@ fn Whole(page: Page) -> impl IntoView {
             <span class="w" hidden=move || !has_length()>
                 " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
+            {move || besides_work(&page.query.get().params)}
             " on a "
             <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
             " of "
@@ -87,6 +89,35 @@ fn Whole(page: Page) -> impl IntoView {
         <p id="lease-term" popover class="termbox">
             <b>"Lease: "</b>
             "a lock that ends by itself after some seconds. So nobody waits for ever if its holder crashes."
+        </p>
+    }
+}
+
+/// What readers know about their own lock. These are the settings of the run above.
+#[component]
+pub fn OwnLock(page: Page) -> impl IntoView {
+    let is_pause_work = Memo::new(move |_| page.query.get().params.is_pause_work());
+    let label = "Length of my job, in seconds";
+    let renewal = move || match page.query.get().setup().job(ClientId::A) {
+        Job { renew: false, .. } => "I do not renew it.",
+        Job { blocks_on_write: true, .. } => "I renew it until I write.",
+        Job { .. } => "I renew it after each third.",
+    };
+    view! {
+        <p class="tale">
+            "I use " <Choice page key=&schema::SERVICE label="My service" words=services /> " with a lease of "
+            <span class="w"><Length page key=&schema::LEASE label="My lease, in seconds" />"."</span>
+            " " {renewal} " My work takes "
+            <Show
+                when=move || !is_pause_work.get()
+                fallback=move || view! { <span class="w"><Length page key=&schema::PAUSE label />"."</span> }
+            >
+                <span class="w"><Length page key=&schema::WORK label />"."</span>
+                " My program can freeze for "
+                <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, in seconds" />"."</span>
+            </Show>
+            " My storage "
+            <span class="w">"checks " <Choice page key=&schema::STORAGE label="My storage’s check" words=checks /> "."</span>
         </p>
     }
 }
@@ -141,7 +172,7 @@ fn Choice(
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
-        <select data-id=key.name aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+        <select data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
             {move || words().map(option).collect_view()}
         </select>
     })
@@ -149,7 +180,7 @@ fn Choice(
 
 /// A length in the sentence, in seconds.
 #[component]
-pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
+fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
     let printed = move || key.kind.print((key.get)(&page.query.get()));
     let step = move |by: i32| {
         let now = page.query.get_untracked();
@@ -161,17 +192,18 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
     if !page.offers(key.name) {
         return Either::Left(view! { <b>{printed}</b> " s" });
     }
+    let error = FieldError::new(page);
     Either::Right(view! {
         <input
             type="text"
-            data-id=key.name
+            data-id=label
             inputmode="decimal"
             autocomplete="off"
             size="1"
             aria-label=label
             prop:value=printed
             value=printed
-            on:change:target=move |event| enter(page, key, &event.target())
+            on:change:target=move |event| error.enter(page, key, &event.target())
             on:click:target=move |event| browser::select_number(&event.target())
             on:keydown=move |event| {
                 let by = match event.key().as_str() {
@@ -184,22 +216,39 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
             }
         />
         " s"
+        {error.view()}
     })
 }
 
-/// Takes what was typed into a field. What is not possible is explained, and changes nothing.
-pub fn enter(page: Page, key: &Key, input: &web_sys::HtmlInputElement) {
-    let entered = browser::typed(input);
-    let now = || key.kind.print((key.get)(&page.query.get_untracked()));
-    if Query::parse(&[key.name, "=", &entered].concat()).1.is_empty() {
-        page.notices.set(Vec::new());
-        page.change(Change::Step, |params| read(key, &entered, params));
-    } else {
-        let (name, range) = (key.name, key.kind.range());
-        let notice = format!("{name}={entered}: {name} can be {range}. It stays at {}.", now());
-        page.notices.set(vec![notice]);
+/// What is wrong with the last entry in a field, until the run changes.
+#[derive(Clone, Copy)]
+pub struct FieldError(RwSignal<Option<String>>);
+
+impl FieldError {
+    pub fn new(page: Page) -> FieldError {
+        let error = RwSignal::new(None);
+        Effect::watch(move || page.query.track(), move |(), _, _| error.set(None), false);
+        FieldError(error)
     }
-    input.set_value(&now());
+
+    /// Takes what was typed. What is not possible is explained, and changes nothing.
+    pub fn enter(self, page: Page, key: &Key, input: &web_sys::HtmlInputElement) {
+        let now = || key.kind.print((key.get)(&page.query.get_untracked()));
+        match key.kind.parse_typed(&input.value()) {
+            Ok(value) => {
+                page.change(Change::Step, |params| read(key, &key.kind.print(value), params))
+            }
+            Err(why) => self.0.set(Some(format!("{}: {why} It stays at {}.", key.name, now()))),
+        }
+        input.set_value(&now());
+    }
+
+    /// The message, to stand right after the field.
+    pub fn view(self) -> impl IntoView {
+        move || {
+            self.0.get().map(|text| view! { <span class="field-error" role="alert">{text}</span> })
+        }
+    }
 }
 
 /// Takes a value as a link writes it. One that is not possible changes nothing.

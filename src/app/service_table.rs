@@ -4,11 +4,11 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::Page;
-use crate::explore::table::{Grade, best_check, check_word, row_name, rows, settings};
+use crate::explore::table::{best_check, check_word, rows, settings};
 use crate::link::Query;
 use crate::show::phrases::seconds;
-use crate::show::words::service_name;
-use crate::sim::{Outcome, Params, Policy, Scenario, ServiceKind};
+use crate::show::words::{capital, class_meaning, class_name, scenario_name, service_name};
+use crate::sim::{Headline, Outcome, Params, Policy, Scenario, ServiceKind};
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [
@@ -66,13 +66,13 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         if settled.params.storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
-        let grade = Grade::of(&Outcome::of(settled.setup()));
-        used.push(grade);
+        let class = Outcome::of(settled.setup()).headline();
+        used.push(class);
         let with = if storage == Policy::Any { word.into() } else { format!("with {word}") };
-        let label = format!("{}, {with}: {}", service_name(service), grade.word());
+        let label = format!("{}, {with}: {}", service_name(service), class_name(class));
         let link = ["?", &settled.print()].concat();
         view! {
-            <td><a class=grade.word() href=link aria-label=label><span>{grade.word()}</span></a></td>
+            <td><a class=class_name(class) href=link aria-label=label><span>{class_name(class)}</span></a></td>
         }
         .into_any()
     };
@@ -84,7 +84,7 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
                 view! { {without} {with} }
             };
             let fields = ServiceKind::ALL.iter().map(pair).collect_view();
-            view! { <tr><th scope="row">{row_name(scenario)}</th>{fields}</tr> }
+            view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> }
         })
         .collect();
     let services = ServiceKind::ALL.iter().map(|&service| {
@@ -94,8 +94,8 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         let with = check_word(second(service, params, check));
         view! { <th class="k" scope="col">"no check"</th> <th class="k" scope="col">{with}</th> }
     });
-    let key = Grade::ALL.into_iter().filter(|grade| used.contains(grade)).map(|grade| {
-        view! { <li><i class=grade.word()></i>{grade.meaning()}</li> }
+    let key = Headline::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
+        view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
     });
     view! {
         <table class="grid">

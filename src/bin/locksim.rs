@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
+use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
     Badness, Bounds, Findings, Kinds, Search, SearchSummary, runs,
 };
@@ -26,6 +27,7 @@ const EXAMPLES: &str = "\
 Examples:
   locksim run 'service=zookeeper&storage=fencing'
   locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
+  locksim limits 'service=redis&lease=60&work=40&pause=12'
   locksim search 'storage=fencing' --faults 2
   locksim search 'service=redis' --bad double --kinds failover,jump --format json";
 
@@ -41,6 +43,15 @@ enum Command {
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: RunFormat,
+    },
+    /// Print what a lock survives at the worst moment, and the shortest lease that fits.
+    #[command(after_help = EXAMPLES)]
+    Limits {
+        #[command(flatten)]
+        link: Link,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: Format,
     },
     /// Add faults to a run, and find the smallest run that goes wrong.
     #[command(after_help = EXAMPLES)]
@@ -91,6 +102,7 @@ enum Format {
 fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Run { link, format } => run(&link.query, format),
+        Command::Limits { link, format } => limits(&link.query, format),
         Command::Search { link, bad, faults, kinds, format } => {
             search(&link.query, Bounds { bad, most: faults, kinds }, format)
         }
@@ -129,7 +141,7 @@ fn run(query: &Query, format: RunFormat) -> String {
     match format {
         RunFormat::Text => {
             let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
-            plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.says, verdict.why))
+            plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason))
         }
         RunFormat::Json => export::json(&run.trace, &query.print()),
         RunFormat::Svg => file(&scene.still(WIDTH), Theme::Light),
@@ -139,6 +151,43 @@ fn run(query: &Query, format: RunFormat) -> String {
 /// The page's no-break spaces would defeat `grep`.
 fn plain(text: &str) -> String {
     text.replace('\u{a0}', " ")
+}
+
+fn limits(query: &Query, format: Format) -> String {
+    let report = Report::of(&query.setup());
+    let link = |params| Query::from(params).print();
+    match format {
+        Format::Text => {
+            let (title, reason) = report.summary();
+            let mut text = format!("{title} {reason}\n");
+            let fitting = report.fitting.iter().map(|limits| ("Shortest lease that fits", limits));
+            for (name, limits) in [("Your lease", &report.own)].into_iter().chain(fitting) {
+                text += &format!("\n{name}: {} s\n", limits.lease);
+                for row in report.rows(limits) {
+                    text += &format!("  {} {}\n", row.question, row.answer);
+                    text.extend(
+                        row.witness.map(|run| format!("    locksim run '{}'\n", link(run))),
+                    );
+                }
+            }
+            plain(&format!("{text}\n{ASSUMPTIONS}"))
+        }
+        Format::Json => {
+            let limit = |Limit { length, witness }| match length {
+                Ok(length) => json!({ "us": length, "witness": link(witness) }),
+                Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
+            };
+            let loss = report.own.loss;
+            let json = json!({
+                "query": query.print(),
+                "freeze": limit(report.own.freeze),
+                "takeover": limit(report.own.takeover),
+                "lease": limit(report.lease),
+                "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
+            });
+            format!("{json:#}")
+        }
+    }
 }
 
 fn search(query: &Query, bounds: Bounds, format: Format) -> String {

@@ -1,10 +1,10 @@
-//! Questions about many runs at once. Each is answered in small steps, so that the page can respond
-//! in between.
+//! Questions about many runs at once.
 //!
-//! [`search`] looks for a run that goes wrong, [`map`] shows where that begins, and [`planner`]
-//! says how long a lease should be. [`table`] shows every service in every scenario.
+//! [`limits`] says what a lock survives at the worst moment. [`search`] looks for a run that goes
+//! wrong, and [`map`] varies two lengths of one run; both work in small steps, so that the page can
+//! respond in between. [`table`] shows every service in every scenario.
 
+pub mod limits;
 pub mod map;
-pub mod planner;
 pub mod search;
 pub mod table;

@@ -8,20 +8,21 @@ mod controls;
 pub mod faults;
 mod notice;
 mod other;
+mod quiz;
 mod reader;
 pub mod schema;
-pub mod slider;
 mod value;
 
 pub use ask::{Ask, Details, Inquiry};
 pub use controls::{Controls, PARTS, names as control_names};
 pub use notice::Notice;
 pub use other::Chain;
+pub use quiz::{Quiz, Subject};
 pub use schema::{KEYS, Key};
 pub use value::{Kind, Value};
 
 use crate::sim::choice::choices;
-use crate::sim::{Duration, Params, Policy, Quiz, Setup};
+use crate::sim::{Duration, Params, Policy, Setup};
 use reader::Reader;
 
 /// The longest query that is read, in bytes.
@@ -96,6 +97,12 @@ impl Default for Query {
             ask: None,
         };
         Query { params: Params::default(), view }
+    }
+}
+
+impl From<Params> for Query {
+    fn from(params: Params) -> Query {
+        Query { params, ..Query::default() }
     }
 }
 

@@ -16,6 +16,7 @@ pub const FENCING: &str = "fencing";
 pub const COMPARE: &str = "compare";
 
 /// A key of a query.
+#[derive(Debug)]
 pub struct Key {
     /// Its name in a link.
     pub name: &'static str,
@@ -30,6 +31,12 @@ pub struct Key {
     pub get: fn(&Query) -> Value,
     /// Puts a value of its kind into a query.
     pub set: fn(&mut Query, Value),
+}
+
+impl PartialEq for Key {
+    fn eq(&self, other: &Key) -> bool {
+        self.name == other.name
+    }
 }
 
 impl Key {
@@ -108,13 +115,13 @@ keys! {
     PAUSE "pause": Kind::Seconds(limits::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
     RENEW "renew": Kind::Choice(Renewal::WORDS),
-        "Whether clients renew their lease while they work, each time a third of it is over. `auto` does what the service’s usual library does. In the scenario `delay` it means `off`.",
+        "Whether clients renew their lease while they work, each time a third of it is over. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
         always, params.renew, word(Renewal::word), from_word(Renewal::from_word);
     CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
     OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
         always, params.obey, Value::Switch, Value::switch;
-    AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if a write is refused or the lock is lost.",
+    AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write.",
         always, params.again, Value::Switch, Value::switch;
     WORK "work": Kind::Seconds(limits::WORK), "How long clients work between reading and writing, in seconds.",
         always, params.work, Value::Length, Value::length;
@@ -180,7 +187,7 @@ keys! {
         "A question that stops the run until it is answered: what is stored, or who has the lock.",
         always, view.quiz, Value::Quiz, Value::quiz;
     ASK "ask": Kind::Ask,
-        "Which question below the run is open: can the lock lose data, where does it begin, or how long should the lease be.",
+        "Which answer below the run is shown: the search, the map, or the limits of the lease.",
         always, view.ask, Value::Ask, Value::ask;
 }
 
@@ -219,7 +226,7 @@ fn has_length(params: &Params) -> bool {
         | Scenario::Delay
         | Scenario::Partition => true,
         Scenario::Normal | Scenario::Crash | Scenario::ClockJump | Scenario::Failover => false,
-        Scenario::Custom => matches!(params.job, JobOfA::Works | JobOfA::Renews),
+        Scenario::Custom => params.is_pause_work(),
     }
 }
 

@@ -3,7 +3,8 @@
 use std::ops::RangeInclusive;
 
 use super::{Ask, Controls, faults};
-use crate::sim::{ClientId, Duration, FaultList, Quiz, Starts, Subject, limits};
+use crate::link::{Quiz, Subject};
+use crate::sim::{ClientId, Duration, FaultList, Starts, limits};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 const MICROS_PER_MILLI: u64 = 1_000;
@@ -106,6 +107,25 @@ pub enum Kind {
 }
 
 impl Kind {
+    /// Reads what a reader has typed. Many write a comma for the decimal point.
+    ///
+    /// # Errors
+    ///
+    /// Names the text, and what is allowed.
+    pub fn parse_typed(&self, text: &str) -> Result<Value, String> {
+        let text = text.trim();
+        let decimal = text.replace(',', ".");
+        let value = self
+            .parse(&decimal)
+            .ok_or_else(|| format!("“{text}” is not possible. It can be {}.", self.range()))?;
+        match text.split_once(',') {
+            Some((whole, rest)) if rest.len() == 3 && !whole.trim_start_matches('0').is_empty() => {
+                Err(format!("“{text}” is ambiguous. Write {} or {whole}{rest}.", self.print(value)))
+            }
+            Some(_) | None => Ok(value),
+        }
+    }
+
     /// Reads a value; nothing, if it is not of this kind.
     pub fn parse(&self, text: &str) -> Option<Value> {
         match self {

@@ -1,8 +1,8 @@
 //! The button below the verdict: a remedy that was tried, or another run to look at.
 
-use super::phrases::{owners, seconds};
+use super::phrases::{number, owners, seconds};
 use super::run::Run;
-use crate::sim::{ClientId, Duration, Params, Policy, Scenario, ServiceKind, Setup};
+use crate::sim::{ClientId, Duration, Headline, Params, Policy, Scenario, ServiceKind, Setup};
 
 /// A button below the verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -57,7 +57,9 @@ pub fn next(run: &Run) -> Next {
     let usual = usual(params);
     if run.double.is_some() && params.scenario != Scenario::ClockJump {
         let etcd = Params { service: ServiceKind::Etcd, storage: Policy::Any, ..*params };
-        return begin("And with etcd?", "it remembers the lock", etcd);
+        if try_out(etcd).is_some_and(|run| run.trace.outcome.headline() == Headline::Safe) {
+            return begin("And with etcd?", "it remembers the lock", etcd);
+        }
     }
     let is_protected = is_refused || params.scenario == Scenario::Pause && is_checked;
     if is_protected && params.has_tokens() {
@@ -67,9 +69,13 @@ pub fn next(run: &Run) -> Next {
     if is_protected && params.scenario != Scenario::ClockJump {
         let jump = Params { scenario: Scenario::ClockJump, storage: Policy::Any, ..*params };
         return match run.servers() {
-            Some(_) => begin(
+            Some(servers) => begin(
                 "What if one server’s clock jumps?",
-                "A reaches only three of five, and nothing is checked",
+                &format!(
+                    "A reaches only {} of {}, and nothing is checked",
+                    number(run.setup().majority().into()),
+                    number(servers)
+                ),
                 jump,
             ),
             None => begin("What if the server’s clock jumps?", "the storage checks nothing", jump),

@@ -3,7 +3,7 @@
 use super::run::Run;
 use crate::link::schema::PAUSE;
 use crate::show::words::{list, service_name};
-use crate::sim::{ClientId, Duration, Params, Policy, Scenario, Setup, Write};
+use crate::sim::{ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Write};
 
 /// A length with its unit: two decimals below ten seconds, one above.
 pub fn seconds(length: Duration) -> String {
@@ -70,12 +70,29 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
         }
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
-        Scenario::Custom => match params.faults.iter().count() {
-            1 => "one fault happens",
-            many => return format!("{} faults happen", number(many)),
-        },
+        Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
+        Scenario::Custom => return count_faults(params),
     }
     .into()
+}
+
+fn count_faults(params: &Params) -> String {
+    match params.faults.iter().count() {
+        1 => "one fault happens".into(),
+        many => format!("{} faults happen", number(many)),
+    }
+}
+
+/// The faults of a custom run whose sentence begins with A's work. It follows the length.
+pub fn besides_work(params: &Params) -> String {
+    match params.faults.iter().as_slice() {
+        _ if params.scenario != Scenario::Custom || !params.is_pause_work() => String::new(),
+        [] => String::new(),
+        [Fault { kind: FaultKind::Pause { client: ClientId::A, length }, .. }] => {
+            format!(" and freezes for {}", seconds(*length))
+        }
+        _ => format!(" and {}", count_faults(params)),
+    }
 }
 
 /// The same after "A has a lease of 5 s", in few words.
@@ -100,7 +117,7 @@ pub fn sentence(run: &Run) -> String {
     let params = run.setup().params();
     let (service, what) = (service_name(params.service), happens(params.scenario, params));
     let length = match (PAUSE.matters)(params) {
-        true => format!(" for {}", seconds(params.pause)),
+        true => format!(" for {}{}", seconds(params.pause), besides_work(params)),
         false => String::new(),
     };
     let (lease, check) = (seconds(run.setup().granted_lease()), check(params.storage));

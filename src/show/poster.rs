@@ -24,12 +24,12 @@ pub fn poster(scene: &Scene, link: &str) -> Picture {
     words.shapes.extend(picture);
     words.y = top + run.height + 24.0;
     let ink = if scene.verdict.is_bad { Ink::Bad } else { Ink::Ink };
-    words.write(&scene.verdict.says, 26, true, ink);
-    words.write(&scene.verdict.why, 16, false, Ink::Mute);
+    words.write(&scene.verdict.title, 26, true, ink);
+    words.write(&scene.verdict.reason, 16, false, Ink::Mute);
     if let Some(other) = &scene.other {
         words.y += 8.0;
         words.write(&format!("Below: {}", sentence(other)), 16, true, Ink::Ink);
-        let Verdict { says, is_bad, .. } = verdict(other);
+        let Verdict { title: says, is_bad, .. } = verdict(other);
         words.write(&says, 20, true, if is_bad { Ink::Bad } else { Ink::Ink });
     }
     words.y += 8.0;

@@ -3,7 +3,8 @@
 use super::phrases::carried;
 use super::run::{Arrival, Run};
 use super::story::{Message, Moment};
-use crate::sim::{ClientId, Duration, Ended, Quiz, Subject, Time};
+use crate::link::{Quiz, Subject};
+use crate::sim::{ClientId, Duration, Ended, Time};
 
 /// A question about a run.
 #[derive(Clone, PartialEq, Debug)]

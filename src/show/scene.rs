@@ -171,19 +171,16 @@ impl Scene {
     /// loses data.
     pub fn limit(&self) -> Option<Verdict> {
         let limit = self.losses.first()?.from.since(Time::ZERO);
-        let why = match self.run.clients.len() {
-            2 => "From there on, B saves over A’s data. Later, A saves over B’s.",
-            _ => "From there on, data is lost. Pull the end of the freeze and see.",
-        };
-        let says = format!("Less than {}.", super::phrases::seconds(limit.round_up(TENTH)));
-        Some(Verdict { says, why: why.into(), is_bad: true })
+        let reason = "That holds for a freeze at this moment. At another moment, a shorter one can be enough.".into();
+        let title = format!("Less than {}.", super::phrases::seconds(limit.round_up(TENTH)));
+        Some(Verdict { title, reason, ..self.verdict.clone() })
     }
 
     /// The picture in words, for those who cannot see it.
     pub fn spoken(&self) -> String {
         let captions = self.story.beats.iter().skip(1).map(|beat| beat.caption.as_str());
         let captions: Vec<&str> = captions.collect();
-        format!("Timeline. {} {}", captions.join(" "), self.verdict.says)
+        format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
     }
 }
 
@@ -209,7 +206,7 @@ mod tests {
 
     #[test]
     fn the_answer_to_how_long_a_may_freeze_is_a_length() {
-        let limit = scene(3, None).limit().map(|limit| limit.says.replace('\u{a0}', " "));
+        let limit = scene(3, None).limit().map(|limit| limit.title.replace('\u{a0}', " "));
         assert_eq!(limit.as_deref(), Some("Less than 5 s."));
     }
 }

@@ -75,12 +75,14 @@ choices! {
     /// Whether a holder renews its lease while it works.
     Renewal {
         /// If the usual client library of the service does so by itself. In the scenario `delay` it
-        /// does not: a client that renewed until its write is answered would keep the lock.
+        /// stops at the write: a client that renewed until its write is answered would keep the lock.
         Auto = "auto",
         /// It does.
         On = "on",
         /// It does not, as if the work kept the thread busy that should send the heartbeats.
         Off = "off",
+        /// It does during its work, but not while it waits for the answer to its write.
+        Work = "work",
     }
 }
 

@@ -8,12 +8,12 @@ use super::event::{Event, EventKind, Observer};
 use super::fault::{Anchor, Fault, Start, Way};
 use super::message::{Envelope, Message};
 use super::network::{MessageFault, Network};
-use super::node::{ClientId, Node, ServerId};
+use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
 use super::setup::Setup;
 use super::time::{Duration, Time};
 
-/// How long a run goes on after its last fault, at the most.
+/// How long a run goes on after its last fault and its last work, at the most.
 pub const AFTERMATH: Duration = Duration::from_secs(600);
 
 /// How long it takes a client to notice that its connection to the storage has broken.
@@ -81,6 +81,8 @@ pub struct Context<'a> {
     pub agenda: &'a mut Agenda,
     /// What goes wrong.
     pub faults: &'a mut Faults,
+    /// The present attempt of each client.
+    pub attempts: &'a mut [Attempt; ClientId::MOST],
     /// Who is told what happens.
     pub observer: &'a mut dyn Observer,
 }
@@ -88,7 +90,16 @@ pub struct Context<'a> {
 impl Context<'_> {
     /// Tells the observer what happens now.
     pub fn tell(&mut self, actor: Node, kind: EventKind) {
-        self.observer.observe(Event { at: self.now, actor, kind });
+        let client = match (actor, kind) {
+            (Node::Client(client), _) | (_, EventKind::WriteWaits { client }) => Some(client),
+            (
+                _,
+                EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. },
+            ) => Some(write.client),
+            _ => None,
+        };
+        let attempt = client.map(|client| self.attempts[client.index()]);
+        self.observer.observe(Event { at: self.now, actor, attempt, kind });
     }
 
     /// This context with another observer.
@@ -100,6 +111,7 @@ impl Context<'_> {
             random: self.random,
             agenda: self.agenda,
             faults: self.faults,
+            attempts: self.attempts,
             observer,
         }
     }

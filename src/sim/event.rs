@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::clock::Ppm;
 use super::fault::{Direction, Way};
-use super::node::{ClientId, LockValue, Node, ServerId, Token, Version};
+use super::node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
 /// Something that happened.
@@ -14,6 +14,8 @@ pub struct Event {
     pub at: Time,
     /// Who did it, or to whom it happened.
     pub actor: Node,
+    /// The attempt of the client that acts, or whose write arrives. Lock servers know of none.
+    pub attempt: Option<Attempt>,
     /// What happened.
     pub kind: EventKind,
 }
@@ -63,6 +65,8 @@ pub enum EventKind {
     LearnedLoss {
         /// Whether the client asks its library about that. Only then its belief ends.
         heeded: bool,
+        /// Whether the library concludes that from a timeout, and was not told by the service.
+        assumed: bool,
     },
     /// A client's library says that it has lost touch with the service, so that nobody can tell
     /// whether the session still lives.
@@ -278,7 +282,7 @@ impl EventKind {
     pub fn ends_belief(&self) -> bool {
         matches!(
             self,
-            EventKind::LearnedLoss { heeded: true }
+            EventKind::LearnedLoss { heeded: true, .. }
                 | EventKind::Checked { good: false }
                 | EventKind::GaveUp { .. }
                 | EventKind::Releasing

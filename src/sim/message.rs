@@ -73,7 +73,7 @@ impl Message {
                 Reply::Queued(_) | Reply::Refused => Topic::Request,
                 Reply::Renewed { .. } => Topic::Renewal,
                 Reply::Lost => Topic::News,
-                Reply::Released { .. } => Topic::Release,
+                Reply::Released => Topic::Release,
             },
             Message::PredecessorGone | Message::ConnectionClosed => Topic::News,
             Message::Read { .. } | Message::Value { .. } => Topic::Read,
@@ -113,8 +113,5 @@ pub enum Reply {
     /// There is no such session or key any more.
     Lost,
     /// The client does not hold the lock any more.
-    Released {
-        /// Whether there was something to give back.
-        had: bool,
-    },
+    Released,
 }

@@ -6,7 +6,6 @@
 
 mod agenda;
 mod boundary;
-mod cause;
 pub(crate) mod choice;
 mod client;
 mod clock;
@@ -15,11 +14,9 @@ mod event;
 mod evidence;
 mod fault;
 mod message;
-mod moment;
 mod network;
 mod node;
 mod outcome;
-mod question;
 mod random;
 mod scenario;
 mod service;
@@ -31,7 +28,6 @@ mod trace;
 mod world;
 
 pub use boundary::{Boundaries, Boundary};
-pub use cause::{Cause, Setting};
 pub use choice::{
     Care, ClockSetting, Extension, JobOfA, Policy, Renewal, Restart, Scenario, SequencerCheck,
     ServiceKind, TokenSource,
@@ -40,14 +36,13 @@ pub use clock::Ppm;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Topic, Write};
 pub use evidence::{Fact, Proof};
 pub use fault::{Anchor, Direction, Fault, FaultKind, FaultList, Start, Way};
-pub use moment::{Moment, UnderWay};
-pub use node::{ClientId, LockValue, Node, ServerId, Token, Version};
-pub use outcome::{Headline, Judge, Outcome, RunEnd};
-pub use question::{Answer, Quiz, Subject};
+pub use node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
+pub use outcome::{Guarantee, Headline, Judge, Outcome, RunEnd};
+pub(crate) use random::SLOWEST_SEED;
 pub use scenario::Job;
 pub use service::{Failover, LeaseClock, Profile, Protocol, ServiceOption};
 pub use setup::{Impossible, Params, Setup, limits};
 pub use starts::Starts;
 pub use time::{Duration, Time};
-pub use trace::{Gap, GapKind, Span, SpanKind, Trace};
+pub use trace::{Span, SpanKind, Trace};
 pub use world::World;

@@ -163,3 +163,16 @@ impl Serialize for LockValue {
         to.collect_str(self)
     }
 }
+
+/// Which attempt of a client at its job, counted from 1.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
+pub struct Attempt(u8);
+
+impl Attempt {
+    /// The attempt with which a client starts.
+    pub const FIRST: Attempt = Attempt(1);
+
+    pub(super) fn next(self) -> Attempt {
+        Attempt(self.0 + 1)
+    }
+}

@@ -2,9 +2,10 @@
 
 use serde::{Serialize, Serializer};
 
+use super::choice::Policy;
 use super::event::{Event, EventKind, GaveUp, Observer, Write};
-use super::node::{ClientId, Version};
-use super::setup::Setup;
+use super::node::{ClientId, Token, Version};
+use super::setup::{Params, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
 
@@ -12,14 +13,14 @@ use super::world::World;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Headline {
-    /// A late write replaced the value of a later holder, or an update was lost.
+    /// An update was lost: a write replaced data that its sender had not read.
     Corrupted,
-    /// Two clients could rely on the lock at once, or a late write was accepted, but nothing was
-    /// lost this time.
+    /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
+    /// lost, but no check ruled that out.
     AtRisk,
     /// A client that is alive never got the lock, or nobody wrote.
     Stuck,
-    /// A late write arrived and was refused.
+    /// A late write was refused, or the lock failed where the storage's check rules a loss out.
     Protected,
     /// None of that.
     Safe,
@@ -88,6 +89,34 @@ pub struct Outcome {
     pub dropped: Vec<ClientId>,
     /// Who had got the lock and was not done when the run was cut short.
     pub unfinished: Vec<ClientId>,
+    /// Whether the storage's check ruled a lost update out, whatever the timing.
+    #[serde(skip)]
+    pub is_guarded: bool,
+}
+
+/// When the storage's check rules a lost update out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Guarantee {
+    /// Never. Tokens on writes alone let a late write in before the next holder has written.
+    #[default]
+    None,
+    /// As long as the service gives no token to two clients.
+    WithUniqueTokens,
+    /// With any faults.
+    Always,
+}
+
+impl Params {
+    /// What the storage's check guarantees with this service.
+    pub fn guarantee(&self) -> Guarantee {
+        let profile = self.profile();
+        match self.storage {
+            Policy::Fencing if self.mark && profile.forgets => Guarantee::WithUniqueTokens,
+            Policy::Fencing if self.mark || profile.can_check_tokens => Guarantee::Always,
+            Policy::Conditional | Policy::Value => Guarantee::Always,
+            Policy::Any | Policy::Fencing => Guarantee::None,
+        }
+    }
 }
 
 fn stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::Error> {
@@ -115,15 +144,21 @@ impl Outcome {
         judge.conclude(end)
     }
 
-    /// The worst thing that happened.
+    /// Whether a live client never got the lock, or nobody wrote.
+    pub fn is_stuck(&self) -> bool {
+        !self.waiting.is_empty() || !self.dropped.is_empty() || self.accepted == 0
+    }
+
+    /// The worst thing that happened. Nothing else classifies a run.
     pub fn headline(&self) -> Headline {
-        if self.overwritten > 0 || self.lost_updates > 0 {
+        let has_lock_failed = !self.double.is_zero() || self.late_accepted > 0;
+        if self.lost_updates > 0 {
             Headline::Corrupted
-        } else if !self.double.is_zero() || self.late_accepted > 0 {
+        } else if has_lock_failed && !self.is_guarded {
             Headline::AtRisk
-        } else if !self.waiting.is_empty() || !self.dropped.is_empty() || self.accepted == 0 {
+        } else if self.is_stuck() {
             Headline::Stuck
-        } else if self.late_rejected > 0 {
+        } else if has_lock_failed || self.late_rejected > 0 {
             Headline::Protected
         } else {
             Headline::Safe
@@ -138,7 +173,9 @@ pub struct RunEnd {
     pub at: Time,
     /// Who was still waiting for the lock.
     pub waiting: Vec<ClientId>,
-    /// Who had got it and was not done.
+    /// What the storage's check guaranteed.
+    pub guarantee: Guarantee,
+    /// Who had got the lock and was not done.
     pub unfinished: Vec<ClientId>,
 }
 
@@ -146,6 +183,7 @@ pub struct RunEnd {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Standing {
     asked: Option<Time>,
+    token: Option<Token>,
     believes: bool,
     promised: bool,
     holds: bool,
@@ -160,6 +198,7 @@ pub struct Judge {
     now: Time,
     clients: [Standing; ClientId::MOST],
     turns: u32,
+    is_token_reused: bool,
     version: Version,
     /// Which holder wrote the value that is stored now, counted from 1.
     stored_turn: u32,
@@ -176,6 +215,11 @@ impl Judge {
         self.outcome.waits = self.waits.into_iter().flatten().collect();
         self.outcome.waiting = end.waiting;
         self.outcome.unfinished = end.unfinished;
+        self.outcome.is_guarded = match end.guarantee {
+            Guarantee::None => false,
+            Guarantee::WithUniqueTokens => !self.is_token_reused,
+            Guarantee::Always => true,
+        };
         self.outcome
     }
 
@@ -288,6 +332,10 @@ impl Observer for Judge {
     fn observe(&mut self, event: Event) {
         self.advance(event.at);
         if let Some(id) = event.client() {
+            if let EventKind::Acquired { token: token @ Some(_), .. } = event.kind {
+                self.is_token_reused |= self.clients.iter().any(|other| other.token == token);
+                self.clients[id.index()].token = token;
+            }
             let client = &mut self.clients[id.index()];
             client.believes &= !event.kind.ends_belief();
             client.promised &= !event.kind.ends_promise();

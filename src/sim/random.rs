@@ -7,6 +7,9 @@ use rand_chacha::ChaCha8Rng;
 
 use super::time::Duration;
 
+/// With this seed, the first random wait of a run is at least 99.999 % of the longest one.
+pub const SLOWEST_SEED: u32 = 68_954;
+
 /// A generator whose draws depend on the seed alone, natively as in WebAssembly: ChaCha with
 /// eight rounds, and only draws of a fixed width.
 ///
@@ -51,6 +54,13 @@ impl Random {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_slowest_seed_draws_the_longest_wait_first() {
+        let is_slow =
+            |&seed: &u32| Random::new(seed).up_to(Duration::from_secs(1)).as_micros() >= 999_990;
+        assert!(is_slow(&SLOWEST_SEED));
+    }
 
     #[test]
     fn a_seed_gives_the_same_draws_for_ever() {

@@ -20,6 +20,8 @@ pub struct Job {
     pub work: Duration,
     /// Whether it renews its lease while it holds it.
     pub renew: bool,
+    /// Whether its renewals stop while it waits for the answer to its write.
+    pub blocks_on_write: bool,
     /// Whether it looks at its lease right before it writes.
     pub check: bool,
     /// Whether it stops working as soon as it learns that its lease is over.
@@ -43,13 +45,19 @@ impl Params {
         }
     }
 
-    /// Whether holders renew their lease, unless the scenario gives A a job that says otherwise.
-    pub fn renews(&self) -> bool {
+    /// How holders renew their lease, unless A's job says otherwise. Never [`Renewal::Auto`].
+    pub fn renewal(&self) -> Renewal {
         match self.renew {
-            Renewal::On => true,
-            Renewal::Off => false,
-            Renewal::Auto => self.scenario != Scenario::Delay && self.profile().library_renews,
+            Renewal::Auto if !self.profile().library_renews => Renewal::Off,
+            Renewal::Auto if self.scenario == Scenario::Delay => Renewal::Work,
+            Renewal::Auto => Renewal::On,
+            Renewal::On | Renewal::Off | Renewal::Work => self.renew,
         }
+    }
+
+    /// Whether `pause` is the length of A's work.
+    pub fn is_pause_work(&self) -> bool {
+        matches!(self.job_of_a(), JobOfA::Works | JobOfA::Renews)
     }
 
     /// How long a server without its memory stays away at the least.
@@ -66,7 +74,9 @@ impl Setup {
     pub fn job(&self, client: ClientId) -> Job {
         let params = self.params();
         let (check, obey) = (params.check, params.obey);
-        let plain = Job { work: params.work, renew: params.renews(), check, obey };
+        let renewal = params.renewal();
+        let (renew, blocks_on_write) = (renewal != Renewal::Off, renewal == Renewal::Work);
+        let plain = Job { work: params.work, renew, blocks_on_write, check, obey };
         if client != ClientId::A {
             return plain;
         }
@@ -82,8 +92,8 @@ impl Setup {
     pub fn as_custom(&self) -> Params {
         let mut params = *self.params();
         params.job = params.job_of_a();
-        if params.renew == Renewal::Auto && params.renews() != params.profile().library_renews {
-            params.renew = Renewal::Off;
+        if params.renewal() == Renewal::Work {
+            params.renew = Renewal::Work;
         }
         if let Protocol::Keys(rules) = params.profile().protocol {
             params.lag = rules.lag.unwrap_or(params.lag);

@@ -35,7 +35,7 @@ pub struct Params {
     pub check: bool,
     /// Whether a client stops working as soon as it learns that its lease is over.
     pub obey: bool,
-    /// Whether a client begins again if its write is refused or its lock is lost.
+    /// Whether a client begins again if it ends without a confirmed write.
     pub again: bool,
     /// How long the work between reading and writing takes.
     pub work: Duration,

@@ -14,10 +14,8 @@ pub struct Trace {
     pub setup: Setup,
     /// What happened, in order.
     pub events: Vec<Event>,
-    /// When the run ended, or how far it is known if it goes on.
+    /// When the run ended.
     pub end: Time,
-    /// Whether it goes on, since this is only its beginning.
-    pub goes_on: bool,
     /// How the run ended.
     pub outcome: Outcome,
 }
@@ -54,30 +52,6 @@ pub enum SpanKind {
     Key(ServerId),
 }
 
-/// A stretch of time during which a lock server gives no lock to anybody.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Gap {
-    /// Why.
-    pub kind: GapKind,
-    /// Which server.
-    pub server: ServerId,
-    /// From when.
-    pub from: Time,
-    /// Until when, or until the end of the run.
-    pub to: Time,
-}
-
-/// Why a lock server gives no lock to anybody.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum GapKind {
-    /// It holds the lock back, since the last holder has failed.
-    HeldBack,
-    /// The service has no leader.
-    Leaderless,
-    /// The server is down.
-    Down,
-}
-
 impl Trace {
     /// Runs a setup.
     pub fn of(setup: Setup) -> Trace {
@@ -86,7 +60,7 @@ impl Trace {
         while world.step(&mut events) {}
         let end = world.now();
         let outcome = Outcome::of_events(&events, world.end());
-        Trace { setup, events, end, goes_on: false, outcome }
+        Trace { setup, events, end, outcome }
     }
 
     /// Whether the run has so many events that many runs like it would take too long. Clients that
@@ -102,34 +76,6 @@ impl Trace {
             spans.note(event);
         }
         spans.found
-    }
-
-    /// The stretches of time during which a lock server gives no lock to anybody.
-    pub fn gaps(&self) -> Vec<Gap> {
-        let mut gaps: Vec<Gap> = Vec::new();
-        for event in &self.events {
-            let Node::Server(server) = event.actor else {
-                continue;
-            };
-            let (kind, to) = match event.kind {
-                EventKind::HeldBack { until } => (GapKind::HeldBack, until.min(self.end)),
-                EventKind::LeaderLost => (GapKind::Leaderless, self.end),
-                EventKind::ServerDown { .. } => (GapKind::Down, self.end),
-                EventKind::LeaderElected | EventKind::ServerUp => {
-                    let open = gaps
-                        .iter_mut()
-                        .rev()
-                        .find(|gap| gap.server == server && gap.kind != GapKind::HeldBack);
-                    if let Some(gap) = open {
-                        gap.to = event.at;
-                    }
-                    continue;
-                }
-                _ => continue,
-            };
-            gaps.push(Gap { kind, server, from: event.at, to });
-        }
-        gaps
     }
 }
 

@@ -15,7 +15,7 @@ use super::event::{EventKind, Observer, Write};
 use super::fault::{FaultKind, Start};
 use super::message::{Envelope, Message};
 use super::network::Network;
-use super::node::{ClientId, Node};
+use super::node::{Attempt, ClientId, Node};
 use super::outcome::RunEnd;
 use super::random::Random;
 use super::service::LockService;
@@ -35,6 +35,7 @@ pub struct World {
     service: LockService,
     storage: Storage,
     clients: Vec<Client>,
+    attempts: [Attempt; ClientId::MOST],
 }
 
 impl World {
@@ -49,6 +50,7 @@ impl World {
             random: Random::new(setup.params().seed),
             service: LockService::new(&setup),
             storage: Storage::new(&setup),
+            attempts: [Attempt::FIRST; ClientId::MOST],
             clients: Vec::with_capacity(usize::from(setup.params().clients)),
         };
         world.faults.schedule(&mut world.agenda, |start| match start {
@@ -75,7 +77,12 @@ impl World {
             clients.filter(|(_, client)| is(client)).map(|(id, _)| id).collect()
         };
         let unfinished = those(|client| !client.is_over() && !client.is_waiting());
-        RunEnd { at: self.now, waiting: those(Client::is_waiting), unfinished }
+        RunEnd {
+            at: self.now,
+            waiting: those(Client::is_waiting),
+            guarantee: self.setup.params().guarantee(),
+            unfinished,
+        }
     }
 
     fn is_over(&self) -> bool {
@@ -86,7 +93,7 @@ impl World {
     /// Lets the next thing happen; false if the run is over.
     ///
     /// It is over when every client is done or dead and nothing is on its way any more, or ten
-    /// minutes after the last fault.
+    /// minutes after the last fault and the last work.
     pub fn step(&mut self, observer: &mut dyn Observer) -> bool {
         if self.is_over() {
             return false;
@@ -283,6 +290,7 @@ impl World {
             random: &mut self.random,
             agenda: &mut self.agenda,
             faults: &mut self.faults,
+            attempts: &mut self.attempts,
             observer,
         };
         let mut actors = Actors {

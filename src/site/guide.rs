@@ -4,7 +4,7 @@
 use askama::Template;
 
 use crate::link::Query;
-use crate::sim::Subject;
+use crate::link::Subject;
 use crate::tools::embed::{Choices, Form, Freedom, address, file, snippet};
 
 /// An address that stands for the reader's own.

@@ -58,7 +58,7 @@ fn social() -> String {
     let top = 140.0;
     shapes.extend(run.shapes.iter().map(|shape| shape.moved((MARGIN, top))));
     let below = top + run.height;
-    shapes.push(text(&scene.verdict.says, below + 36.0, 38, true, Ink::Bad));
-    shapes.push(text(&scene.verdict.why, below + 78.0, 22, false, Ink::Mute));
+    shapes.push(text(&scene.verdict.title, below + 36.0, 38, true, Ink::Bad));
+    shapes.push(text(&scene.verdict.reason, below + 78.0, 22, false, Ink::Mute));
     file(&Picture { width, height, shapes, ..run }, Theme::Light)
 }

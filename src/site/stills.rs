@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use super::presets::presets;
 use crate::app::Figure;
 use crate::link::Query;
+use crate::link::{Quiz, Subject};
 use crate::show::{Place, Scene, image};
-use crate::sim::{Quiz, Subject};
 
 /// The width of a picture, in pixels.
 const WIDTH: f64 = 720.0;

@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 
 /// The parts of `src`, and which others each may use. These have to stand above it, so no two parts
 /// use each other.
-const PARTS: [(&str, &[&str]); 10] = [
+const PARTS: [(&str, &[&str]); 11] = [
     ("sim", &[]),
     ("conformance", &["sim"]),
     ("link", &["sim"]),
-    ("show", &["sim", "link"]),
+    ("diagnosis", &["sim", "link"]),
+    ("show", &["sim", "link", "diagnosis"]),
     ("explore", &["sim", "link", "show"]),
     ("tools", &["sim", "link", "show"]),
     ("app", &["sim", "link", "show", "explore", "tools"]),

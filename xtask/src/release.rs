@@ -34,7 +34,10 @@ pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
         let esbuild = tools::npm_program(sh, "esbuild")?;
         for script in ["lock-simulator.js", "start.js", "sw.js", "v1/embed.js", "v1/figure.js"] {
             let file = Path::new("dist").join(script);
-            let minify = cmd!(sh, "{esbuild} {file} --minify --target=es2022 --charset=utf8");
+            let minify = cmd!(
+                sh,
+                "{esbuild} {file} --minify --target=es2022 --charset=utf8 --log-level=error"
+            );
             sh.write_file(&file, minify.quiet().read()?)?;
         }
         let folder = move_files(sh)?;

@@ -48,7 +48,8 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     }
     // As one script, it saves the browser a round trip.
     let (esbuild, script) = (tools::npm_program(sh, "esbuild")?, folder.join("lock-simulator.js"));
-    let bundle = cmd!(sh, "{esbuild} {script} --bundle --format=esm").quiet().read()?;
+    let bundle =
+        cmd!(sh, "{esbuild} {script} --bundle --format=esm --log-level=error").quiet().read()?;
     Ok(sh.write_file("dist/lock-simulator.js", bundle)?)
 }
 

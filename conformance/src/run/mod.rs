@@ -165,7 +165,7 @@ impl Stage {
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
                 lease: real(params.lease),
                 work: real(job.work),
-                renew: job.renew,
+                renew: job.renew && !job.blocks_on_write,
                 check: job.check,
                 obey: job.obey,
                 mark: params.mark,
@@ -400,6 +400,8 @@ fn left_out(params: &Params) -> Option<&'static str> {
         Some("token=incr")
     } else if params.extend != Extension::Safe {
         Some("a careless extend")
+    } else if params.renewal() == sim::Renewal::Work && params.work >= params.lease / 3 {
+        Some("renewals that stop at the write")
     } else if params.again {
         Some("again=on")
     } else if params.clock != ClockSetting::Step {

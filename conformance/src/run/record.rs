@@ -35,7 +35,7 @@ impl Record {
         events.sort_by_key(|event| (event.at, event.actor));
         let end = events.last().map_or(Time::ZERO, |event| event.at);
         let outcome = Outcome::of_events(&events, self.end(end, &setup));
-        Trace { setup, events, end, goes_on: false, outcome }
+        Trace { setup, events, end, outcome }
     }
 
     /// The fencing token of each client that got the lock.
@@ -56,7 +56,7 @@ impl Record {
     }
 
     fn event(&self, at: Stamp, actor: Node, kind: EventKind) -> Event {
-        Event { at: at.in_run(self.start), actor, kind }
+        Event { at: at.in_run(self.start), actor, attempt: None, kind }
     }
 
     fn clients(&self, setup: &Setup) -> Vec<Event> {
@@ -73,7 +73,9 @@ impl Record {
                     EventKind::Acquired { token, value, until: until.in_run(self.start) }
                 }
                 What::Extended { until } => EventKind::Extended { until: until.in_run(self.start) },
-                What::LearnedLoss => EventKind::LearnedLoss { heeded: setup.job(client).obey },
+                What::LearnedLoss => {
+                    EventKind::LearnedLoss { heeded: setup.job(client).obey, assumed: false }
+                }
                 What::InDoubt => EventKind::InDoubt,
                 What::BackInTouch => EventKind::BackInTouch,
                 What::Read { version } => {
@@ -191,7 +193,7 @@ impl Record {
     }
 
     fn end(&self, at: Time, setup: &Setup) -> RunEnd {
-        let mut end = RunEnd { at, ..RunEnd::default() };
+        let mut end = RunEnd { at, guarantee: setup.params().guarantee(), ..RunEnd::default() };
         for client in setup.clients() {
             let dead = self.done.iter().any(|&(_, actor, kind)| {
                 actor == Node::Client(client) && kind == EventKind::Crashed

@@ -58,7 +58,7 @@ pub fn events(rule: Rule, sights: &[Sight], known: &Known) -> Vec<Event> {
         let before = std::mem::replace(place, sight.entries.clone());
         let mut tell = |kind| {
             let at = sight.at.in_run(known.start);
-            events.push(Event { at, actor: Node::Server(sight.server), kind });
+            events.push(Event { at, actor: Node::Server(sight.server), attempt: None, kind });
         };
         let why = |client| {
             let after = |stamp: Stamp| stamp <= sight.at;

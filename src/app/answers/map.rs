@@ -1,4 +1,4 @@
-//! Where does it begin to go wrong?
+//! How does the run above end with other lengths?
 
 use leptos::ev::{KeyboardEvent, MouseEvent};
 use leptos::html::{Canvas, Div};
@@ -11,15 +11,11 @@ use crate::app::page::{Change, Page};
 use crate::app::stage::measure;
 use crate::app::{browser, canvas};
 use crate::explore::map::{
-    self, Axes, Chart, MapBuilder, axes_name, basis, cell_in_words, ending, missing, step_from_key,
-    summary,
+    self, Axes, Chart, MapBuilder, axes_name, basis, cell_in_words, missing, step_from_key, summary,
 };
-use crate::explore::planner;
 use crate::link::{Details as _, Inquiry};
-use crate::show::phrases::{check, seconds};
-use crate::show::words::service_name;
-use crate::show::{NEVER, Scene};
-use crate::sim::{Duration, Params, Time};
+use crate::show::words::class_meaning;
+use crate::sim::Params;
 
 /// A run, and the two settings of its map.
 type Wanted = (Params, Axes);
@@ -51,22 +47,11 @@ impl Task for MapBuilder {
 #[component]
 pub fn Map(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     let is_open = Memo::new(move |_| open.get() == Some(Inquiry::Map));
-    let short = move || {
-        let scene = page.scene.get();
-        match scene.losses.first() {
-            Some(loss) => {
-                let from = loss.from.since(Time::ZERO).round_up(Duration::from_millis(100));
-                (format!("At {}", seconds(from)), false)
-            }
-            None => ("Nowhere".into(), false),
-        }
-    };
     view! {
         <Question
             open
             inquiry=Inquiry::Map
-            title="Where does it begin to go wrong?"
-            answer=Signal::derive(short)
+            title="How does the run above end with other lengths?"
         >
             <Opened page is_open />
         </Question>
@@ -109,7 +94,7 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
         <div class="ans">
             <div>
                 {asked.complaint()}
-                <p>{move || beginning(&page.scene.get())}</p>
+                <p>"The map varies two lengths of the run above. Its faults always begin at the same point, and another moment can be worse."</p>
                 {move || missing(&wanted.get().0).map(|why| view! { <p>{why}</p> })}
                 <p class="row">
                     <label>
@@ -126,41 +111,6 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
             </div>
             <Plot page work wanted />
         </div>
-    }
-}
-
-/// From where on data is lost, in a sentence or two.
-fn beginning(scene: &Scene) -> String {
-    let params = scene.run.setup().params();
-    let lease = seconds(scene.run.setup().granted_lease());
-    let length = |at: Time| seconds(at.since(Time::ZERO).round_up(Duration::from_millis(100)));
-    match scene.losses.first() {
-        None => format!(
-            "With {}, and a storage that {}, no freeze of A loses data.",
-            service_name(params.service),
-            check(params.storage)
-        ),
-        Some(loss) if loss.to == NEVER && loss.from == Time::ZERO => {
-            let work = planner::work(params);
-            let why = if work > scene.run.setup().granted_lease() {
-                format!(" Its work takes {}.", seconds(work))
-            } else {
-                String::new()
-            };
-            format!("With a lease of {lease}, data is lost even if A never freezes.{why}")
-        }
-        Some(loss) if loss.to == NEVER => {
-            format!(
-                "With a lease of {lease}, data is lost as soon as A is away for {}.",
-                length(loss.from)
-            )
-        }
-        Some(loss) => format!(
-            "With a lease of {lease}, data is lost if A is away for {} to {}. Longer is harmless: by then \
-             the storage has seen that somebody else has the lock.",
-            length(loss.from),
-            length(loss.to)
-        ),
     }
 }
 
@@ -235,7 +185,7 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
     let legend = move || {
         let entries = |map: &map::Map| {
             let entry = |headline| {
-                let says = ending(headline, map.params.storage);
+                let says = class_meaning(headline);
                 view! { <li><i class=headline.word()></i>{says}</li> }
             };
             map.headlines().map(entry).collect_view()

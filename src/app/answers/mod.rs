@@ -1,11 +1,9 @@
-//! Three questions about locks like the one above. Each has its answer beside it, which can be read
-//! while the question is closed.
+//! The limits of the reader's lock, and below them the map and the search.
 
 mod asked;
 mod every;
-mod lease;
+mod limits;
 mod map;
-mod pauses;
 mod search;
 
 use gloo_timers::callback::Timeout;
@@ -14,8 +12,8 @@ use leptos::prelude::*;
 use super::browser;
 use super::page::{Change, Page};
 use crate::link::Inquiry;
-use crate::sim::{Params, Policy};
-use lease::Lease;
+use crate::sim::{Guarantee, Params, Policy};
+use limits::Limits;
 use map::Map;
 use search::Search;
 
@@ -35,7 +33,7 @@ pub fn Answers(page: Page) -> impl IntoView {
         asked
     });
     view! {
-        <Lease page open />
+        <Limits page />
         <Map page open />
         <Search page open />
     }
@@ -48,7 +46,7 @@ fn Question(
     inquiry: Inquiry,
     title: &'static str,
     /// In a few words, and whether it is bad news.
-    #[prop(into)]
+    #[prop(into, optional)]
     answer: Signal<(String, bool)>,
     /// What is there once somebody has opened it.
     children: ChildrenFn,
@@ -85,11 +83,9 @@ fn Question(
 
 /// The check that keeps data safe with the lock of a run, in the words of a button.
 fn remedy(params: &Params) -> (&'static str, Params) {
-    match params.has_tokens() {
-        true => {
-            let remedy = Params { storage: Policy::Fencing, mark: true, ..*params };
-            ("Turn on fencing tokens, for reads too", remedy)
-        }
+    let fencing = Params { storage: Policy::Fencing, mark: true, ..*params };
+    match params.has_tokens() && fencing.guarantee() == Guarantee::Always {
+        true => ("Turn on fencing tokens, for reads too", fencing),
         false => ("Check versions", Params { storage: Policy::Conditional, ..*params }),
     }
 }
@@ -99,7 +95,7 @@ fn remedy(params: &Params) -> (&'static str, Params) {
 fn Remedy(page: Page) -> impl IntoView {
     let press = move |_| {
         page.change(Change::Step, |params| *params = remedy(params).1);
-        browser::show_stage();
+        browser::go_to_run();
     };
     let is_on = move || page.query.with(|query| remedy(&query.params).1 == query.params);
     view! {

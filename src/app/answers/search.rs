@@ -1,4 +1,4 @@
-//! Can my lock lose data?
+//! Does a search with one more fault find lost data?
 
 use leptos::prelude::*;
 
@@ -69,7 +69,8 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     });
     let short = move || match found.get().map(|found| found.answer()) {
         Some(Answer::Yes) => ("Yes".into(), true),
-        Some(Answer::No | Answer::NothingAdded) => ("No".into(), false),
+        Some(Answer::No) => ("No".into(), false),
+        Some(Answer::NothingAdded) => ("Not searched".into(), false),
         None => ("…".into(), false),
     };
     let says = move || found.get().map(|found| in_plain_words(&sought.get().0, &found));
@@ -83,7 +84,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
         <Question
             open
             inquiry=Inquiry::Search
-            title="Can my lock lose data?"
+            title="Does a search with one more fault find lost data?"
             answer=Signal::derive(short)
         >
             <div class="ans">

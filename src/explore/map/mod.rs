@@ -19,7 +19,7 @@ pub use cursor::step_from_key;
 pub use mapping::MapBuilder;
 pub use sizing::Sizing;
 pub use sweep::Cross;
-pub use words::{axes_name, basis, cell_in_words, cross_in_words, ending, missing, summary};
+pub use words::{axes_name, basis, cell_in_words, cross_in_words, missing, summary};
 
 use crate::sim::{Boundary, ClientId, Duration, Headline, Params};
 use frame::Frame;

@@ -5,9 +5,9 @@ use super::axes::{Axes, Range, Setting};
 use super::sweep::Cross;
 use crate::link::schema::PAUSE;
 use crate::show::words::{
-    grouped, list, policy_name, rounded, scenario_name, service_name, stored_name,
+    class_meaning, grouped, list, policy_name, rounded, scenario_name, service_name, stored_name,
 };
-use crate::sim::{Boundary, Duration, Headline, Params, Policy, Setup};
+use crate::sim::{Boundary, Duration, Headline, Params, Setup};
 
 /// What a setting of a run is called.
 fn name(setting: Setting, params: &Params) -> &'static str {
@@ -33,18 +33,6 @@ pub fn value(setting: Setting, value: Duration) -> String {
     match setting {
         Setting::Lease | Setting::Pause | Setting::Work => format!("{} s", rounded(value)),
         Setting::Latency => format!("{} ms", value * 1_000),
-    }
-}
-
-/// How a run ends with this check of the storage, in words that follow a colon.
-pub fn ending(headline: Headline, storage: Policy) -> &'static str {
-    match headline {
-        Headline::AtRisk if storage == Policy::Conditional => "the version check protects the data",
-        Headline::Corrupted => "data is lost",
-        Headline::AtRisk => "only luck saves the data",
-        Headline::Stuck => "somebody never gets the lock",
-        Headline::Protected => "a write is refused",
-        Headline::Safe => "nothing goes wrong",
     }
 }
 
@@ -99,7 +87,7 @@ pub fn cell_in_words(map: &Map, cell: (usize, usize)) -> String {
         [name(setting, &params), " ", &value(setting, length), &granted].concat()
     };
     let (across, up) = (said(map.axes.across), said(map.axes.up));
-    let ends = ending(headline, params.storage);
+    let ends = class_meaning(headline);
     format!("{across}, {}: {ends}. Stored in the end: {}.", lower(&up), stored_name(stored))
 }
 
@@ -125,7 +113,7 @@ fn line_in_words(
     found: &[Boundary],
     range: &Range,
 ) -> String {
-    let ends = |boundary: &Boundary| ending(boundary.headline, params.storage);
+    let ends = |boundary: &Boundary| class_meaning(boundary.headline);
     let (fixed_name, name) = (lower(name(fixed, params)), lower(name(along, params)));
     let at = value(fixed, fixed.of(params).unwrap_or_default());
     let with = format!("With {}{fixed_name} of {at}", article(&fixed_name));
@@ -162,7 +150,7 @@ pub fn summary(map: &Map) -> String {
             [_] => "all".into(),
             _ => share(cells().filter(ends).count(), runs),
         };
-        format!("in {share} {}", ending(headline, map.params.storage))
+        format!("in {share} {}", class_meaning(headline))
     };
     let parts: Vec<String> = occurring.iter().map(part).collect();
     let axis = |setting: Setting, from: Duration, to: Duration| {

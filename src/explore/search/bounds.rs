@@ -272,19 +272,19 @@ impl Details for Bounds {
 }
 
 /// Whether faults of a kind can happen in the runs of a setup, and can matter: a monotonic clock
-/// cannot jump.
+/// cannot jump, but it can be slewed.
 fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
     let profile = setup.params().profile();
+    let is_slewed = setup.params().clock == ClockSetting::Slew;
     match kind {
         SearchedFault::Pause
         | SearchedFault::Crash
         | SearchedFault::Delay
         | SearchedFault::Cut
         | SearchedFault::Lose => true,
-        SearchedFault::Jump => profile.lease_clock == LeaseClock::Wall,
+        SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
         // Most clients never look at their clock.
         SearchedFault::Back => {
-            let is_slewed = setup.params().clock == ClockSetting::Slew;
             let looks = setup.clients().map(|client| setup.job(client));
             (is_slewed || profile.client_clock == LeaseClock::Wall)
                 && looks.into_iter().any(|job| job.check || job.obey)

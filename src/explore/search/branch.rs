@@ -4,8 +4,8 @@ use super::begun::{Begun, Size, extent, is_same_place};
 use super::bounds::{Badness, Bounds};
 use super::watch::{Clients, Verdict, Watch};
 use crate::sim::{
-    Anchor, ClientId, Duration, Fault, FaultKind, Node, RunEnd, ServerId, Setup, Start, Time, Way,
-    World, limits,
+    Anchor, Attempt, ClientId, Duration, Fault, FaultKind, Node, RunEnd, ServerId, Setup, Start,
+    Time, Way, World, limits,
 };
 
 /// A place in a run at which faults can begin and end.
@@ -13,8 +13,9 @@ use crate::sim::{
 pub enum Place {
     /// Before the next event, which happens at this time.
     Step(Time),
-    /// Between a client's decision to write and its write. Nothing can end there.
-    Write(ClientId),
+    /// Between a client's decision to write and its write. Nothing can end there. A link can name
+    /// this place only in the first attempt. Later, only a delay can begin here, by its time.
+    Write(ClientId, Attempt),
 }
 
 /// Whether a fault is to begin at a place.
@@ -108,8 +109,8 @@ fn is_server(node: Node) -> bool {
 pub struct Branch {
     world: World,
     watch: Watch,
-    /// The clients that have come to their write.
-    at_write: Clients,
+    /// The last attempt in which each client has come to its write.
+    at_write: [Option<Attempt>; ClientId::MOST],
     faults: [Option<Begun>; Bounds::MOST as usize],
     /// The servers that are alike.
     alike: Servers,
@@ -124,8 +125,8 @@ impl Branch {
     pub fn new(setup: Setup, bad: Badness) -> Branch {
         Branch {
             world: World::new(setup),
-            watch: Watch::new(bad, setup.params().clients),
-            at_write: Clients::default(),
+            watch: Watch::new(bad, setup.params()),
+            at_write: [None; ClientId::MOST],
             faults: [None; Bounds::MOST as usize],
             alike: Servers::alike(&setup),
             since: Since { clients: Clients::ALL, service: true, storage: true },
@@ -196,10 +197,13 @@ impl Branch {
 
     /// The place at which the run stands, if faults can begin or end there.
     pub fn place(&mut self) -> Option<Place> {
-        let writer = self.world.about_to_write().find(|id| !self.at_write.contains(*id));
-        if let Some(client) = writer {
-            self.at_write.insert(client);
-            return Some(Place::Write(client));
+        let writer = self
+            .world
+            .about_to_write()
+            .find(|(id, attempt)| self.at_write[id.index()] != Some(*attempt));
+        if let Some((client, attempt)) = writer {
+            self.at_write[client.index()] = Some(attempt);
+            return Some(Place::Write(client, attempt));
         }
         self.world.next_at().filter(|at| *at > self.world.now()).map(Place::Step)
     }
@@ -244,7 +248,7 @@ impl Branch {
     pub fn beginning(&self, kind: FaultKind, here: Place) -> Beginning {
         let at = match here {
             Place::Step(at) => at,
-            Place::Write(_) => self.world.now(),
+            Place::Write(..) => self.world.now(),
         };
         let goes_on = |begun: &Begun| is_same_place(begun.kind, kind) && begun.goes_on(at);
         if at > limits::LATEST || self.faults.iter().flatten().any(goes_on) {
@@ -252,12 +256,13 @@ impl Branch {
         }
         match here {
             Place::Step(_) => self.beginning_before_a_step(kind),
-            Place::Write(writer) => match kind {
-                FaultKind::Pause { client, .. }
-                | FaultKind::Crash { client }
-                | FaultKind::Delay { client, way: Way::ToStorage, .. }
-                    if client == writer =>
+            Place::Write(writer, attempt) => match kind {
+                FaultKind::Pause { client, .. } | FaultKind::Crash { client }
+                    if client == writer && attempt == Attempt::FIRST =>
                 {
+                    Beginning::Possible
+                }
+                FaultKind::Delay { client, way: Way::ToStorage, .. } if client == writer => {
                     Beginning::Possible
                 }
                 FaultKind::Pause { .. }
@@ -332,7 +337,10 @@ impl Branch {
     pub fn begin(&mut self, kind: FaultKind, here: Place) {
         let (at, start) = match here {
             Place::Step(at) => (at, Start::At(at)),
-            Place::Write(client) => {
+            Place::Write(_, attempt) if attempt != Attempt::FIRST => {
+                (self.world.now(), Start::At(self.world.now()))
+            }
+            Place::Write(client, _) => {
                 let (anchor, offset) = (Anchor::Write, Duration::ZERO);
                 (self.world.now(), Start::After { client, anchor, offset })
             }

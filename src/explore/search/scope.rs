@@ -244,7 +244,7 @@ fn begin(kinds: Kinds) -> Option<String> {
     let each = if delay { "Each but a late write" } else { "Each" };
     let at_write =
         match kinds.contains(SearchedFault::Pause) || kinds.contains(SearchedFault::Crash) {
-            true => ", and at a client also between its decision to write and the write",
+            true => ", and at a client also between its first decision to write and the write",
             false => "",
         };
     let latest = limits::LATEST;

@@ -3,12 +3,11 @@
 use super::bounds::Bounds;
 use super::explore::{Answer, Findings};
 use super::scope::{Scope, base};
-use crate::show::phrases::seconds;
 use crate::show::words::{
     actor_name, clock, fault_name, grouped, policy_name, rounded, service_name, way_name,
 };
 use crate::sim::{
-    Anchor, Fault, FaultKind, Headline, Node, Outcome, Params, Policy, ServerId, Setup, Start, Way,
+    Anchor, Fault, FaultKind, Headline, Node, Outcome, Params, ServerId, Setup, Start, Way,
 };
 
 /// A run that goes wrong.
@@ -105,29 +104,20 @@ pub fn in_short(setup: &Setup, findings: &Findings) -> (String, Option<Bad>) {
 /// Whether a run can lose data, in one or two sentences.
 pub fn in_plain_words(setup: &Setup, findings: &Findings) -> String {
     let base = base(setup);
-    let service = service_name(base.params().service);
     let added: Vec<&Fault> = added(&base, findings).collect();
     match (findings.answer(), added.as_slice()) {
-        (Answer::Yes, []) => "It loses data as it is, without another fault.".into(),
-        (Answer::Yes, [Fault { kind: FaultKind::Pause { length, .. }, .. }]) => {
-            let gap = match base.params().storage {
-                Policy::Fencing => " A writes after B has read, but before B writes.",
-                Policy::Any | Policy::Conditional | Policy::Value => "",
-            };
-            format!("One freeze of {} is enough to lose data.{gap}", seconds(*length))
-        }
-        (Answer::Yes, [Fault { kind: FaultKind::Failover, .. }]) => {
-            format!("One failover is enough. {service} forgets who has the lock, and data is lost.")
-        }
+        (Answer::Yes, []) => "It loses data without an added fault.".into(),
         (Answer::Yes, faults) => {
             let faults: Vec<String> = faults.iter().map(|fault| fault_told(fault, &base)).collect();
             format!("This is enough: {}.", faults.join("; "))
         }
         (Answer::No, _) => format!(
-            "We tried {} ways in which one thing can go wrong. None of them loses data.",
+            "We tried {} ways to add one fault. None of them loses data.",
             grouped(findings.runs)
         ),
-        (Answer::NothingAdded, _) => "There is nothing in this run that could go wrong.".into(),
+        (Answer::NothingAdded, _) => {
+            "No fault could be added to this run, so nothing was searched.".into()
+        }
     }
 }
 

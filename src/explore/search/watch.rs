@@ -1,7 +1,7 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
 use super::bounds::Badness;
-use crate::sim::{ClientId, Event, EventKind, Judge, Observer};
+use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params};
 
 /// Some clients.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -49,6 +49,8 @@ pub struct Watch {
     bad: Badness,
     /// How many clients take part.
     clients: u32,
+    /// Whether they can begin again. Then no attempt is known to be the last.
+    can_restart: bool,
     /// Those who got the lock.
     acquired: Clients,
     /// Those whose write is on its way or has been.
@@ -66,12 +68,13 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// Watches a run with this number of clients for one thing that can go wrong.
-    pub fn new(bad: Badness, clients: u8) -> Watch {
+    /// Watches a run for one thing that can go wrong.
+    pub fn new(bad: Badness, params: &Params) -> Watch {
         Watch {
             judge: Judge::default(),
             bad,
-            clients: clients.into(),
+            clients: params.clients.into(),
+            can_restart: params.again,
             acquired: Clients::default(),
             sent: Clients::default(),
             spent: Clients::default(),
@@ -101,7 +104,7 @@ impl Watch {
                     || left(self.spent) == 1 && left(self.spent.union(self.acquired)) == 1
             }
         };
-        if is_good { Verdict::Good } else { Verdict::Open }
+        if is_good && !self.can_restart { Verdict::Good } else { Verdict::Open }
     }
 
     /// Whether all clients but one are done, and that one is the latest holder, or will be if it

@@ -3,9 +3,10 @@
 use serde_json::{Map, Value, json as value};
 
 use crate::show::words::{self, Line};
+use crate::show::{Run, Verdict, verdict};
 use crate::sim::{Event, EventKind, Trace};
 
-/// A run as JSON: its query, its outcome, the places of the events that prove each fact, and the
+/// A run as JSON: its query, verdict and outcome, the places of the events that prove each fact, and the
 /// events, with a sentence where the log tells of them.
 pub fn json(trace: &Trace, query: &str) -> String {
     let lines = words::log(trace);
@@ -21,7 +22,9 @@ pub fn json(trace: &Trace, query: &str) -> String {
     let proofs = trace.proofs();
     let proofs: Map<String, Value> =
         proofs.iter().map(|proof| (proof.fact.word().into(), value!(proof.events))).collect();
-    value!({ "query": query, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
+    let Verdict { title, reason, causes, .. } = verdict(&Run::new(trace.clone()));
+    let verdict = value!({ "title": title, "reason": reason, "causes": causes });
+    value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
 }
 
 /// The kind of an event is its name; what belongs to it follows as `details`.
@@ -30,6 +33,7 @@ fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
     value!({
         "at_us": event.at,
         "actor": words::actor_name(event.actor, &trace.setup),
+        "attempt": event.attempt,
         "kind": kind,
         "details": details,
         "text": text,

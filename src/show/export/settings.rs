@@ -52,7 +52,7 @@ mod tests {
     fn the_usual_settings_are_always_told_and_others_where_they_differ() {
         assert_eq!(
             said(""),
-            "Lock service: etcd; Scenario: A pauses; The storage checks: nothing; Lease: 5 s; \
+            "Lock service: etcd; Scenario: A freezes; The storage checks: nothing; Lease: 5 s; \
              Pause: 8 s; Clients: 2"
         );
         assert_eq!(

@@ -1,11 +1,11 @@
 //! Draws the question mark that hides the answer to a question.
 
 use super::drawing::{Drawing, Layer};
+use crate::link::Subject;
 use crate::show::ink::Ink;
 use crate::show::question::Gap;
 use crate::show::shape::{Look, Pen};
 use crate::show::space::Weight;
-use crate::sim::Subject;
 
 /// The least width of a gap, in pixels, in which its sign has room.
 const LEAST: f64 = 30.0;

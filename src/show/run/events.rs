@@ -26,20 +26,12 @@ pub fn client(id: ClientId, trace: &Trace) -> (Client, Vec<Client>) {
             }
             EventKind::Read { .. } => client.read = Some(at),
             EventKind::PromiseOver => client.lease_over = Some(at),
-            EventKind::LearnedLoss { heeded: true } => client.learned = Some(at),
+            EventKind::LearnedLoss { heeded: true, .. } => client.learned = Some(at),
             EventKind::Paused { length } => {
                 client.freezes.push(Stretch { from: at, to: at + length });
             }
             EventKind::ClockSet { to, by, .. } => client.clocks.push(ClockSet { at, to, by }),
-            EventKind::Checked { good: true } => {
-                client.is_misled = client.lease_over.is_some_and(|over| over <= at);
-            }
-            EventKind::WriteSent { .. } => {
-                client.sent = Some(at);
-                let obeys = trace.setup.job(id).obey && client.freezes.is_empty();
-                let is_late = client.lease_over.is_some_and(|over| over < at);
-                client.is_misled |= obeys && is_late && !client.clocks.is_empty();
-            }
+            EventKind::WriteSent { .. } => client.sent = Some(at),
             EventKind::WriteAnswered { .. } => client.answered = Some(at),
             EventKind::Crashed => (client.crashed, client.over) = (Some(at), at),
             EventKind::GaveUp { why } => {
@@ -83,7 +75,6 @@ fn idle(id: ClientId, from: Time) -> Client {
         cuts: Vec::new(),
         strays: Vec::new(),
         clocks: Vec::new(),
-        is_misled: false,
         sent: None,
         answered: None,
         crashed: None,
@@ -133,7 +124,7 @@ pub fn keys(trace: &Trace) -> Vec<Key> {
 /// What happened to the lock service.
 pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     let mut service_faults: Vec<ServiceFault> = Vec::new();
-    for Event { at, actor, kind } in &trace.events {
+    for Event { at, actor, kind, .. } in &trace.events {
         let Node::Server(server) = *actor else {
             continue;
         };

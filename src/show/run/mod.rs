@@ -188,6 +188,21 @@ impl Run {
         self.turns.iter().any(|turn| turn.client == client && turn.span.contains(at))
     }
 
+    /// Whether the last lease that a client knew of was over at a moment.
+    pub fn is_lease_over(&self, client: ClientId, at: Time) -> bool {
+        self.lease_end(client, at).is_some_and(|end| end <= at)
+    }
+
+    /// The end of the last lease that a client knew of at a moment.
+    pub fn lease_end(&self, client: ClientId, at: Time) -> Option<Time> {
+        let events = self.trace.events.iter().rev();
+        let mut own = events.filter(|event| event.at <= at && event.client() == Some(client));
+        own.find_map(|event| match event.kind {
+            EventKind::Acquired { until, .. } | EventKind::Extended { until } => Some(until),
+            _ => None,
+        })
+    }
+
     /// The first late write that was accepted.
     pub fn first_late_save(&self) -> Option<&Saved> {
         self.saved.iter().find(|saved| saved.late)

@@ -54,8 +54,6 @@ pub struct Client {
     pub strays: Vec<Stray>,
     /// When its clock was set.
     pub clocks: Vec<ClockSet>,
-    /// Whether it treated an expired lease as valid, since its clock was wrong.
-    pub is_misled: bool,
     /// When it sent its data.
     pub sent: Option<Time>,
     /// When it heard what became of its data.

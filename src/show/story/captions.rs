@@ -119,9 +119,7 @@ impl CaptionWriter<'_> {
                 let caption = format!("{id} reads the file, and shows its token, {token}.");
                 usual(BeatKind::Client, at, caption)
             }
-            EventKind::Checked { good: true }
-                if client.lease_over.is_some_and(|over| over <= at) =>
-            {
+            EventKind::Checked { good: true } if self.run.is_lease_over(id, at) => {
                 let caption =
                     format!("{id} looks at its lease: still good, by a clock that is wrong.");
                 great(BeatKind::Client, at, caption)
@@ -144,6 +142,9 @@ impl CaptionWriter<'_> {
             }
             EventKind::GaveUp { why } => {
                 let caption = match why {
+                    GaveUp::LeaseOver | GaveUp::Obeyed if !self.run.is_lease_over(id, at) => {
+                        format!("{id} takes its lock for lost, and stops.")
+                    }
                     GaveUp::LeaseOver => {
                         format!("{id} looks at its lease. It is over, so {id} stops.")
                     }
@@ -159,7 +160,7 @@ impl CaptionWriter<'_> {
                 Beat { is_key: true, ..great(BeatKind::Client, at, caption) }
             }
             EventKind::StartedOver => usual(BeatKind::Client, at, format!("{id} begins again.")),
-            EventKind::Crashed if has_got => great(
+            EventKind::Crashed if has_got && self.run.has_lock(id, at) => great(
                 BeatKind::Fault,
                 at,
                 format!("Then {id} crashes, with the lock in its hands."),
@@ -237,7 +238,7 @@ impl CaptionWriter<'_> {
             format!("{id} wakes up, and learns that its lock is gone.")
         } else if is_gone {
             format!("{id} wakes up, and thinks the lock is still its own.")
-        } else if client.lease_over.is_some_and(|over| over < at) {
+        } else if self.run.is_lease_over(id, at) {
             format!("{id} wakes up before {service} has noticed.")
         } else {
             format!("{id} wakes up in time.")
@@ -367,8 +368,13 @@ impl CaptionWriter<'_> {
     fn grant(&self, turn: &Turn, before: Option<&Turn>) -> String {
         let run = self.run;
         let id = turn.client;
-        let with_number =
-            turn.token.map(|token| format!(", and a higher token: {token}")).unwrap_or_default();
+        let with_number = match turn.token {
+            Some(token) if before.is_some_and(|before| before.token >= turn.token) => {
+                format!(", and a used token: {token}")
+            }
+            Some(token) => format!(", and a higher token: {token}"),
+            None => String::new(),
+        };
         let part = run.servers().filter(|&servers| turn.servers < servers);
         let part =
             part.map(|servers| format!("{} of {} servers", number(turn.servers), number(servers)));

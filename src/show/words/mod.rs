@@ -7,14 +7,12 @@ pub(crate) mod names;
 mod services;
 pub mod settings;
 mod steps;
-mod verdict;
 
 pub use facts::facts;
 pub use faults::{fault_name, message_name, way_name};
 pub use log::{Line, log, log_text};
 pub use names::{
-    actor_name, capital, clients, clock, grouped, headline_name, list, policy_name, program_name,
-    renewal_meaning, rounded, scenario_name, server_name, service_name, stored_name,
+    actor_name, capital, class_meaning, class_name, clients, clock, grouped, list, policy_name,
+    program_name, renewal_meaning, rounded, scenario_name, server_name, service_name, stored_name,
     why_unavailable,
 };
-pub use verdict::{Verdict, verdict};

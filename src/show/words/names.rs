@@ -42,14 +42,14 @@ pub fn why_unavailable(policy: Policy, params: &Params) -> Option<&'static str> 
 pub fn scenario_name(scenario: Scenario) -> &'static str {
     match scenario {
         Scenario::Normal => "Nothing fails",
-        Scenario::Pause => "A pauses",
-        Scenario::CheckPause => "A pauses between check and write",
-        Scenario::Overrun => "A’s work outlasts its lease",
+        Scenario::Pause => "A freezes",
+        Scenario::CheckPause => "A looks at its lease, then freezes",
+        Scenario::Overrun => "A works for too long",
         Scenario::Delay => "A’s write is delayed",
         Scenario::Crash => "A crashes",
-        Scenario::Partition => "A is cut off from the lock service",
-        Scenario::ClockJump => "Clock jump",
-        Scenario::Failover => "Failover of the lock service",
+        Scenario::Partition => "A is cut off from the lock",
+        Scenario::ClockJump => "One server’s clock jumps",
+        Scenario::Failover => "The lock server fails",
         Scenario::Custom => "Faults of your own",
     }
 }
@@ -64,14 +64,30 @@ pub fn policy_name(policy: Policy) -> &'static str {
     }
 }
 
-/// How a run ended, in a word or two.
-pub fn headline_name(headline: Headline) -> &'static str {
-    match headline {
-        Headline::Corrupted => "Corrupted",
-        Headline::AtRisk => "At risk",
-        Headline::Stuck => "Stuck",
-        Headline::Protected => "Protected",
-        Headline::Safe => "Safe",
+/// A stored value in quotation marks.
+pub fn value(stored: Option<ClientId>) -> String {
+    format!("“{}”", stored_name(stored))
+}
+
+/// A class of runs in a word. The style sheet has a sign for each.
+pub fn class_name(class: Headline) -> &'static str {
+    match class {
+        Headline::Corrupted => "lost",
+        Headline::AtRisk => "luck",
+        Headline::Stuck => "stuck",
+        Headline::Protected => "guarded",
+        Headline::Safe => "fine",
+    }
+}
+
+/// What a class of runs means, in words that follow a colon.
+pub fn class_meaning(class: Headline) -> &'static str {
+    match class {
+        Headline::Corrupted => "data is lost",
+        Headline::AtRisk => "only luck saves the data",
+        Headline::Stuck => "somebody never gets to save",
+        Headline::Protected => "the check protects the data",
+        Headline::Safe => "nothing is lost",
     }
 }
 
@@ -104,9 +120,9 @@ pub fn server_name(server: ServerId, setup: &Setup) -> String {
 /// Who renews the lease of a holder, if that is left to the library.
 pub fn renewal_meaning(params: &Params) -> &'static str {
     match (params.renew, params.scenario) {
-        (Renewal::On | Renewal::Off, _) => "",
-        (Renewal::Auto, Scenario::Delay) => {
-            "Here nobody renews. A client that renewed until its write is answered would keep the lock."
+        (Renewal::On | Renewal::Off | Renewal::Work, _) => "",
+        (Renewal::Auto, Scenario::Delay) if params.profile().library_renews => {
+            "Here renewals stop at the write. A client that renewed until its write is answered would keep the lock."
         }
         (Renewal::Auto, _) => service_words(params.service).renewal,
     }
@@ -118,16 +134,6 @@ pub fn capital(words: &str) -> String {
     letters.next().map_or_else(String::new, |first| {
         [first.to_ascii_uppercase()].into_iter().chain(letters).collect()
     })
-}
-
-/// What a clock that ran too fast until it had gained `by` did to a lease; the rest of a sentence.
-pub fn ran_fast(lease: Duration, rate: Ppm, by: Duration) -> String {
-    format!(
-        "ran {} ppm too fast, so a lease of {} s ended up to {} early.",
-        grouped(rate.get().into()),
-        rounded(lease),
-        too_early(lease, rate, by)
-    )
 }
 
 /// How much too early a lease can end by a clock that runs too fast until it has gained `by`, with

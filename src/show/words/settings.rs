@@ -20,7 +20,7 @@ pub fn name(key: &str) -> Option<&'static str> {
         "renew" => "A holder renews its lease",
         "check" => "Clients check their lease before they write",
         "obey" => "Clients stop when they learn that their lease is over",
-        "again" => "Clients begin again if their write is refused or their lock is lost",
+        "again" => "Clients begin again if they could not save",
         "mark" => "Tokens go along with reads too",
         "recheck" => "A waiter looks for its own key when its turn has come",
         "work" => "Work",
@@ -81,6 +81,7 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             Renewal::Auto => "As its library does",
             Renewal::On => "Yes",
             Renewal::Off => "No",
+            Renewal::Work => "Until it sends its write",
         },
         "token" => match TokenSource::from_word(word)? {
             TokenSource::None => "None",

@@ -86,6 +86,11 @@ impl KeyLock {
         self.put(Purpose::Release, context);
     }
 
+    /// Sends no more renewals.
+    pub fn stop_renewing(&mut self) {
+        (self.renews, self.renew_at) = (false, None);
+    }
+
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<News> {
         match timer {
@@ -121,7 +126,7 @@ impl KeyLock {
             }
             (Purpose::Renew, Reply::Renewed { .. }) => true,
             (Purpose::Acquire, Reply::Refused) | (Purpose::Renew, Reply::Lost) => false,
-            (Purpose::Release, Reply::Released { had }) => had,
+            (Purpose::Release, Reply::Released) => true,
             _ => return None,
         };
         let bit = 1 << from.index();
@@ -160,15 +165,13 @@ impl KeyLock {
             }
             Purpose::Renew if all_answered && won < self.majority => {
                 self.renew_at = None;
-                Some(News::Lost)
+                Some(News::Lost { assumed: false })
             }
             Purpose::Renew => {
                 self.plan_renewal(round.asked + self.answer_timeout, context);
                 None
             }
-            Purpose::Release if all_answered || !self.insists => {
-                Some(News::Released { had: won >= self.majority })
-            }
+            Purpose::Release if all_answered || !self.insists => Some(News::Released),
             Purpose::Release => {
                 self.put(Purpose::Release, context);
                 None

@@ -7,7 +7,7 @@ mod sessions;
 use super::agenda::Timer;
 use super::choice::ClockSetting;
 use super::clock::{ClientClock, LeaseEnd};
-use super::context::Context;
+use super::context::{AFTERMATH, Context};
 use super::event::{EventKind, GaveUp, Write};
 use super::fault::{Anchor, Direction};
 use super::message::Message;
@@ -324,10 +324,10 @@ impl Client {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
-            Some(News::Lost) => {
+            Some(News::Lost { assumed }) => {
                 if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
                     hold.lost = true;
-                    context.tell(me, EventKind::LearnedLoss { heeded: self.job.obey });
+                    context.tell(me, EventKind::LearnedLoss { heeded: self.job.obey, assumed });
                 }
                 self.stop_if_lease_over(context);
             }
@@ -338,10 +338,10 @@ impl Client {
                 context.tell(me, EventKind::GaveUp { why: GaveUp::SessionEnded });
                 self.phase = Phase::Done;
             }
-            Some(News::Released { had }) if self.restarts_left > 0 && (self.has_failed || !had) => {
+            Some(News::Released) if self.restarts_left > 0 && self.has_failed => {
                 self.start_over(context);
             }
-            Some(News::Released { .. }) => {
+            Some(News::Released) => {
                 context.tell(me, EventKind::Finished);
                 self.phase = Phase::Done;
             }
@@ -351,6 +351,7 @@ impl Client {
     /// Begins again after a while, with a session or a lock value of its own.
     fn start_over(&mut self, context: &mut Context) {
         context.tell(Node::Client(self.id), EventKind::StartedOver);
+        context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
         let at = context.now + RESTART_DELAY;
         context.set_timer(self.id, at, Timer::Ask);
         *self = Client {
@@ -372,6 +373,7 @@ impl Client {
 
     fn work(&mut self, left: Duration, context: &mut Context) {
         let ends = context.now + left;
+        context.faults.horizon = context.faults.horizon.max(ends + AFTERMATH);
         self.phase = Phase::Working { ends };
         context.set_timer(self.id, ends, Timer::WorkDone);
     }
@@ -394,6 +396,9 @@ impl Client {
 
     fn send_write(&mut self, context: &mut Context) {
         self.phase = Phase::Writing;
+        if self.job.blocks_on_write {
+            self.protocol.stop_renewing();
+        }
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
         let write = Write { client: self.id, token, value, base: self.base, sent: context.now };
         context.tell(Node::Client(self.id), EventKind::WriteSent { token, base: self.base });

@@ -29,13 +29,12 @@ pub enum News {
     /// The library has lost touch with the service.
     InDoubt,
     /// The lock that the client held is lost.
-    Lost,
+    Lost {
+        assumed: bool,
+    },
     /// The session ended while the client was waiting.
     SessionEnded,
-    Released {
-        /// Whether the client still had the lock until then.
-        had: bool,
-    },
+    Released,
 }
 
 /// The client's side of the protocol with the lock service.
@@ -69,6 +68,14 @@ impl Protocol {
         match self {
             Protocol::Sessions(lock) => lock.release(context),
             Protocol::Keys(lock) => lock.release(context),
+        }
+    }
+
+    /// Sends no more renewals.
+    pub fn stop_renewing(&mut self) {
+        match self {
+            Protocol::Sessions(lock) => lock.stop_renewing(),
+            Protocol::Keys(lock) => lock.stop_renewing(),
         }
     }
 

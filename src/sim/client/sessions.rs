@@ -108,6 +108,11 @@ impl SessionLock {
         }
     }
 
+    /// Sends no more renewals.
+    pub fn stop_renewing(&mut self) {
+        (self.renews, self.renew_at) = (false, None);
+    }
+
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<News> {
         let now = context.now;
@@ -135,7 +140,7 @@ impl SessionLock {
             }
             Timer::GiveUp if self.renew_at.is_some() => {
                 if self.given_up_at() <= now {
-                    self.lose(context)
+                    self.lose(true, context)
                 } else {
                     None
                 }
@@ -197,8 +202,10 @@ impl SessionLock {
             (Reply::Renewed { holds }, Stage::Queued | Stage::Confirming | Stage::Holding) => {
                 self.on_renewed(asked, holds, context)
             }
-            (Reply::Lost, Stage::Queued | Stage::Confirming | Stage::Holding) => self.lose(context),
-            (Reply::Released { had }, Stage::Releasing) => Some(News::Released { had }),
+            (Reply::Lost, Stage::Queued | Stage::Confirming | Stage::Holding) => {
+                self.lose(false, context)
+            }
+            (Reply::Released, Stage::Releasing) => Some(News::Released),
             _ => None,
         }
     }
@@ -215,7 +222,7 @@ impl SessionLock {
         }
         // A client that asked for the lock again when it was gone is in the queue once more.
         if self.stage == Stage::Holding && !holds && asked >= self.held_since {
-            return self.lose(context);
+            return self.lose(false, context);
         }
         let until = self.alive_at + self.lease;
         (self.stage == Stage::Holding).then_some(News::Extended { until })
@@ -284,13 +291,13 @@ impl SessionLock {
         }
     }
 
-    /// The session is lost: the client is told so, or its library finds out by itself.
-    fn lose(&mut self, context: &mut Context) -> Option<News> {
+    /// The session is lost: the client is told so, or its library has `assumed` it.
+    fn lose(&mut self, assumed: bool, context: &mut Context) -> Option<News> {
         self.renew_at = None;
         match self.stage {
             Stage::Holding => {
                 self.stage = Stage::Lost;
-                Some(News::Lost)
+                Some(News::Lost { assumed })
             }
             // A client that does not look for its own key goes on waiting for its turn. It sets up
             // its watch anew, since its turn may have come while it was out of touch.

@@ -164,7 +164,7 @@ impl Keys {
                 } else if self.servers.len() == 1 {
                     context.tell(Node::Server(to), EventKind::NothingToRelease { client });
                 }
-                Reply::Released { had: is_own || present.is_some() && release == Care::Naive }
+                Reply::Released
             }
         };
         context.send(Node::Server(to), Node::Client(client), Message::Reply { reply, asked });

@@ -90,7 +90,7 @@ impl Sessions {
                 if !had {
                     context.tell(SERVICE, EventKind::NothingToRelease { client });
                 }
-                Some(Reply::Released { had })
+                Some(Reply::Released)
             }
         };
         if let Some(reply) = reply {

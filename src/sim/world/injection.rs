@@ -12,7 +12,7 @@ use crate::sim::context::AFTERMATH;
 use crate::sim::event::Observer;
 use crate::sim::fault::{FaultKind, Way};
 use crate::sim::message::{Envelope, Message};
-use crate::sim::node::{ClientId, Node};
+use crate::sim::node::{Attempt, ClientId, Node};
 use crate::sim::time::{Duration, Time};
 
 /// Only a model checker needs this, to tell worlds apart. Two worlds are the same if they go on in
@@ -21,9 +21,19 @@ use crate::sim::time::{Duration, Time};
 /// difference only to runs that do not come to an end.
 impl Hash for World {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        let World { setup: _, now, agenda, faults, network, random, service, storage, clients } =
-            self;
-        (now, agenda, faults, network, random, service, storage, clients).hash(state);
+        let World {
+            setup: _,
+            now,
+            agenda,
+            faults,
+            network,
+            random,
+            service,
+            storage,
+            clients,
+            attempts,
+        } = self;
+        (now, agenda, faults, network, random, service, storage, clients, attempts).hash(state);
     }
 }
 
@@ -57,10 +67,12 @@ impl World {
         self.setup.params().clock == ClockSetting::Step
     }
 
-    /// The clients that have decided to write and have not done so.
-    pub fn about_to_write(&self) -> impl Iterator<Item = ClientId> {
+    /// The clients that have decided to write and have not done so, each with its attempt.
+    pub fn about_to_write(&self) -> impl Iterator<Item = (ClientId, Attempt)> {
         let clients = self.setup.clients().zip(&self.clients);
-        clients.filter(|(_, client)| client.is_about_to_write()).map(|(id, _)| id)
+        clients
+            .filter(|(_, client)| client.is_about_to_write())
+            .map(|(id, _)| (id, self.attempts[id.index()]))
     }
 
     /// Whether a client is in the midst of its work, so that it matters when exactly it is stopped.

@@ -2,9 +2,9 @@
 
 use super::snippet::Form;
 use crate::link::{Controls, PARTS, Query, ThemeChoice, View, control_names};
+use crate::link::{Quiz, Subject};
 use crate::show::phrases::happens;
 use crate::show::words::service_name;
-use crate::sim::{Quiz, Subject};
 
 /// What an embedder has chosen.
 #[derive(Clone, PartialEq, Eq, Debug)]

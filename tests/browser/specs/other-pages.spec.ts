@@ -6,7 +6,7 @@ import { axe, says, scrollsSideways } from "../simulator";
 test("the page about real servers links to its runs, and they end as it says", async ({ page }) => {
   await page.goto("./");
   await page.getByRole("link", { name: "Tested against real servers" }).click();
-  const row = page.getByRole("table", { name: /^Redlock, on servers of Redis/ }).getByRole("row", { name: /^Clock jump/ });
+  const row = page.getByRole("table", { name: /^Redlock/ }).getByRole("row", { name: /clock jumps/ });
   await row.getByRole("link").first().click();
   await expect(page).toHaveURL(/\?service=redlock&scenario=clock-jump&latency=5$/);
   await expect(says(page)).toHaveText("A’s data is lost.");

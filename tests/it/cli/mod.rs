@@ -49,3 +49,18 @@ fn a_closed_pipe_is_no_error() {
     let output = Command::new(PROGRAM).arg("run").stdout(writer).output().expect("it runs");
     assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
 }
+
+#[test]
+fn each_limit_has_a_witness_and_a_number_or_a_reason() {
+    let usual = json("limits", &[]);
+    assert_eq!(usual["lease"]["us"], 9_000_000);
+    for key in ["freeze", "takeover", "lease"] {
+        let witness = usual[key]["witness"].as_str().expect("a link");
+        assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
+    }
+    let slow = json("limits", &["service=redis&work=300&latency=5000"]);
+    for (key, why) in [("freeze", "impossible"), ("takeover", "unbounded"), ("lease", "impossible")]
+    {
+        assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &why.into()));
+    }
+}

@@ -2,10 +2,10 @@
 
 use lock_simulator::explore::map::{
     Axes, Chart, Cross, Map, Setting, Sizing, axes_name, basis, cell_in_words, cross_in_words,
-    ending, missing, step_from_key, summary,
+    missing, step_from_key, summary,
 };
 use lock_simulator::link::{Details as _, Query};
-use lock_simulator::sim::{Duration, Headline, Outcome, Params, Policy, Setup};
+use lock_simulator::sim::{Duration, Headline, Outcome, Params, Setup};
 
 fn params(link: &str) -> Params {
     let (query, notices) = Query::parse(link);
@@ -97,7 +97,7 @@ fn the_map_shows_the_known_bands_of_a_pause() {
     use Headline::{AtRisk, Corrupted, Protected, Safe};
     assert_eq!(line(""), [Safe, AtRisk, Corrupted]);
     assert_eq!(line("storage=fencing"), [Safe, AtRisk, Corrupted, Protected]);
-    assert_eq!(line("storage=fencing&mark=on"), [Safe, AtRisk, Protected]);
+    assert_eq!(line("storage=fencing&mark=on"), [Safe, Protected]);
     assert_eq!(line("storage=conditional&service=redlock").last(), Some(&Protected));
     let map = finished("", "lease.pause", 100);
     let (lease, pause) = (Duration::from_secs(5), Duration::from_secs(8));
@@ -130,18 +130,18 @@ fn a_map_is_put_into_words() {
     assert_eq!(
         cross_in_words(&map, &map.params, &cross),
         [
-            "With a lease of 5 s: from a pause of 0 s nothing goes wrong, from 4.9 s only luck saves the data, from 4.981 s data is lost.",
-            "With a pause of 8 s: from a lease of 0.6 s data is lost, from 8.001 s nothing goes wrong.",
+            "With a lease of 5 s: from a pause of 0 s nothing is lost, from 4.9 s only luck saves the data, from 4.981 s data is lost.",
+            "With a pause of 8 s: from a lease of 0.6 s data is lost, from 8.001 s nothing is lost.",
         ]
     );
     assert_eq!(
         summary(&map),
         "Of 9,898 runs with a lease from 0.6 s to 20 s and a pause from 0 s to 20 s, in 53 % \
-         nothing goes wrong, in less than 1 % only luck saves the data and in 47 % data is lost."
+         nothing is lost, in less than 1 % only luck saves the data and in 47 % data is lost."
     );
     assert_eq!(
         basis(&map),
-        "Worked out for etcd; A pauses; the storage checks nothing; 2 clients; work 0.5 s; \
+        "Worked out for etcd; A freezes; the storage checks nothing; 2 clients; work 0.5 s; \
          latency 20 ms; all else as in the run above."
     );
 }
@@ -157,18 +157,15 @@ fn a_line_without_a_boundary_is_put_into_words_too() {
     let [work, lease] = said("storage=conditional&scenario=normal&renew=off", "lease.work");
     assert_eq!(
         work,
-        "With a lease of 5 s: from work of 0 s nothing goes wrong, from 5.12 s the version check protects the data."
+        "With a lease of 5 s: from work of 0 s nothing is lost, from 5.12 s the check protects the data."
     );
-    assert_eq!(
-        lease,
-        "With work of 0.5 s: nothing goes wrong with any lease from 0.5 s to 12.5 s."
-    );
+    assert_eq!(lease, "With work of 0.5 s: nothing is lost with any lease from 0.5 s to 12.5 s.");
     // With a lease of 0.5 s, which is possible, this is corrupted: nothing is said of that.
     let short = "service=redis&scenario=normal&lease=";
     assert_eq!(ends(params(&[short, "0.5"].concat())), Headline::Corrupted);
     let [_, lease] = said(&[short, "120"].concat(), "lease.work");
     assert!(
-        lease.starts_with("With work of 0.5 s: nothing goes wrong with any lease from "),
+        lease.starts_with("With work of 0.5 s: nothing is lost with any lease from "),
         "{lease}"
     );
     assert!(!lease.contains("from 0.5 s"), "{lease}");
@@ -179,19 +176,19 @@ fn a_map_names_only_the_ways_in_which_its_runs_end() {
     let fenced = finished("storage=fencing&mark=on", "lease.pause", 40);
     for (headline, is_named) in [
         (Headline::Safe, true),
-        (Headline::AtRisk, true),
+        (Headline::AtRisk, false),
         (Headline::Protected, true),
         (Headline::Corrupted, false),
     ] {
         let says = summary(&fenced);
         assert_eq!(
-            says.contains(ending(headline, Policy::Fencing)),
+            says.contains(lock_simulator::show::words::class_meaning(headline)),
             is_named,
             "{headline:?}: {says}"
         );
     }
     let normal = finished("scenario=normal&renew=on", "lease.work", 40);
-    assert!(summary(&normal).ends_with(", in all nothing goes wrong."), "{}", summary(&normal));
+    assert!(summary(&normal).ends_with(", in all nothing is lost."), "{}", summary(&normal));
 }
 
 #[test]
@@ -199,7 +196,7 @@ fn a_scenario_without_a_length_has_no_map_over_the_pause_and_says_why() {
     assert_eq!(missing(&params("")), None);
     let jump = params("scenario=clock-jump");
     let why = missing(&jump).expect("there is no pause");
-    assert!(why.contains("“Clock jump”"), "{why}");
+    assert!(why.contains("“One server’s clock jumps”"), "{why}");
     let offered: Vec<Axes> = Axes::offered(&jump).collect();
     assert!(offered.iter().all(|axes| axes.across == Setting::Lease && axes.up != Setting::Pause));
 }

@@ -1,9 +1,7 @@
 //! Tests of `src/explore`.
 
+mod limits;
 mod map;
-mod planner;
-mod planner_answers;
-mod planner_waits;
 mod search;
 mod search_agrees;
 mod search_replays;

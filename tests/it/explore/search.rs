@@ -320,7 +320,7 @@ fn bounds_name_only_the_faults_that_the_service_can_have() {
 #[test]
 fn bounds_say_when_faults_begin_except_for_a_late_write() {
     let anywhere = "begins at any step of the first 600 seconds";
-    let at_write = ", and at a client also between its decision to write and the write.";
+    let at_write = ", and at a client also between its first decision to write and the write.";
     for (kinds, sentence) in [
         ("pause.cut", format!(" Each {anywhere}{at_write}")),
         ("cut", format!(" Each {anywhere}.")),

@@ -1,7 +1,8 @@
 //! Compares the search with trying all schedules one by one.
 
 use crate::support::schedules::{Tried, size, try_all};
-use lock_simulator::explore::search::{Badness, Bounds, Kinds, Search};
+use crate::support::{any_setups, link, linked, sample, search_bases};
+use lock_simulator::explore::search::{Badness, Bounds, Kinds, Search, base};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{EventKind, Outcome, Params, Setup, Trace};
 
@@ -14,7 +15,11 @@ fn small(link: &str) -> Params {
 
 /// Asserts that a search finds the smallest bad run, or none, just as trying all schedules does.
 fn assert_agree(link: &str, kinds: Kinds, most: u8) {
-    let base = small(link);
+    assert_agree_on(small(link), kinds, most);
+}
+
+fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
+    let link = Query::from(base).print();
     let setup = Setup::new(base).expect("the base is possible");
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
     for bad in Badness::ALL.iter().copied() {
@@ -105,5 +110,42 @@ fn a_search_counts_as_many_schedules_as_there_are() {
         let last = last.expect("somebody writes").at;
         let tried = try_all(base, kinds, 1).begun_by(last);
         assert_eq!(Search::new(&setup, bounds).finish().runs, 1 + tried, "{link}");
+    }
+}
+
+#[test]
+fn the_search_agrees_with_brute_force_with_every_key() {
+    for setup in search_bases().take(40) {
+        assert_agree_on(*setup.params(), Kinds::ALL, 1);
+    }
+}
+
+#[test]
+fn the_write_of_a_second_attempt_can_be_delayed_too() {
+    let link = "lease=2&renew=off&obey=on&again=on&faults=pause:A:work:3,crash:B:0";
+    assert_agree(link, Kinds::read("delay", '.').expect("a kind"), 1);
+    let bounds = Bounds::read("late:1:delay").expect("bounds");
+    assert!(
+        Search::new(&Query::from(small(link)).setup(), bounds).finish().counterexample.is_some()
+    );
+}
+
+#[test]
+fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
+    let retried = linked(
+        "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
+    );
+    assert_eq!(retried.outcome.late_accepted, 1);
+    for setup in sample(any_setups()).take(10_000).chain([retried.setup]) {
+        let outcome = Outcome::of(base(&setup));
+        for &bad in Badness::ALL {
+            let found = Search::new(&setup, Bounds { bad, most: 0, kinds: Kinds::ALL }).finish();
+            assert_eq!(
+                found.counterexample.is_some(),
+                bad.is_in(&outcome),
+                "{bad:?} {}",
+                link(&setup)
+            );
+        }
     }
 }

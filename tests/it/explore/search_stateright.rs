@@ -2,7 +2,7 @@
 
 use crate::support::model;
 
-use crate::support::{seconds, services_and_policies};
+use crate::support::{search_bases, seconds, services_and_policies};
 use lock_simulator::explore::search::{Badness, Bounds, Kinds, Search};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Params, Scenario, Setup};
@@ -63,4 +63,11 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
         assert!(checked.unique < checked.states);
     }
     assert!(GOES_WRONG.map(agree).iter().all(|checked| checked.goes_wrong));
+}
+
+#[test]
+fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
+    for (setup, &bad) in search_bases().take(40).zip(Badness::ALL.iter().cycle()) {
+        assert_agree(setup, Bounds { bad, most: 1, kinds: Kinds::ALL });
+    }
 }

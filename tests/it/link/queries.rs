@@ -4,7 +4,8 @@ use crate::support::{custom_setups, setups};
 use lock_simulator::link::{
     Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, ThemeChoice, View, control_names,
 };
-use lock_simulator::sim::{Duration, Quiz, Scenario, ServiceKind, Subject, Trace};
+use lock_simulator::link::{Quiz, Subject};
+use lock_simulator::sim::{Duration, Scenario, ServiceKind, Trace};
 use proptest::prelude::*;
 
 /// Checks what must be true of every text.

@@ -95,8 +95,8 @@ fn slewing_does_harm_if_the_clock_runs_fast_enough() {
     assert_eq!(linked(link).outcome.headline(), Headline::Safe);
     let fast = linked(&[link, "&slew=83333"].concat());
     assert_eq!(fast.outcome.headline(), Headline::Corrupted);
-    let said = words::verdict(&fast).what;
-    assert!(said.contains("ran 83,333 ppm too fast, so a lease of 30 s ended up to 2.5 s early"));
+    let said = crate::support::said(&fast);
+    assert!(said.contains("ran 83,333 ppm too fast"));
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn work_that_outlasts_the_lease_loses_data_only_where_nobody_renews() {
             ServiceKind::Redis | ServiceKind::Redlock => Headline::Corrupted,
         };
         assert_eq!(trace.outcome.headline(), expected, "{service:?}");
-        // In `delay` nobody renews, or the holder would keep the lock until its write is answered.
+        // In `delay` renewals stop at the write, or the holder would keep the lock until its write is answered.
         let delayed = linked(&format!("service={}&scenario=delay", service.word()));
         assert_eq!(delayed.outcome.headline(), Headline::Corrupted, "{service:?}");
     }
@@ -191,14 +191,13 @@ fn a_server_that_has_lost_its_memory_stays_away_in_a_custom_run_too() {
 #[test]
 fn a_pause_after_the_write_has_left_is_not_to_blame() {
     let trace = linked("scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
-    let said = words::verdict(&trace).what;
-    assert!(said.ends_with("A’s write was held up for 8 s on its way."), "{said}");
+    let said = crate::support::said(&trace);
+    assert!(said.contains("A’s write was 8 s late") && !said.contains("froze"), "{said}");
 }
 
-/// What is said of the end of a run, and of what would have prevented it.
+/// The verdict on a link.
 fn said(link: &str) -> String {
-    let verdict = words::verdict(&linked(link));
-    [verdict.what, verdict.remedy].join(" ")
+    crate::support::said(&linked(link))
 }
 
 #[test]
@@ -225,9 +224,9 @@ fn a_server_that_goes_down_after_a_failover_stays_down_for_its_own_time() {
 #[test]
 fn a_fault_that_never_struck_is_not_to_blame() {
     for (link, untrue) in [
-        ("service=redis&scenario=check-pause&work=6", "A stopped for"),
-        ("service=redis&scenario=delay&obey=on&work=6", "held up"),
-        ("service=redlock&scenario=failover&latency=2500", "came back without its memory"),
+        ("service=redis&scenario=check-pause&work=6", "A froze"),
+        ("service=redis&scenario=delay&obey=on&work=6", "s late"),
+        ("service=redlock&scenario=failover&latency=2500", "forgot its keys"),
     ] {
         assert!(!said(link).contains(untrue), "{link}: {}", said(link));
     }
@@ -236,13 +235,13 @@ fn a_fault_that_never_struck_is_not_to_blame() {
 #[test]
 fn renewals_are_not_praised_or_blamed_where_there_are_none() {
     let delayed = said("scenario=delay&work=6");
-    assert!(!delayed.contains("Holders renew"), "{delayed}");
+    assert!(!delayed.contains("renewed"), "{delayed}");
     let naive = said("service=redis&extend=naive");
-    assert!(!naive.contains("A renewal that fails"), "{naive}");
+    assert!(!naive.contains("key again"), "{naive}");
     let failover = said("service=redis&scenario=failover&obey=on&work=2");
-    assert!(!failover.contains("the others would have waited"), "{failover}");
+    assert!(!failover.contains("renew"), "{failover}");
     let other = said("service=redis&scenario=custom&job=renews&work=6");
-    assert!(!other.contains("nobody renews"), "{other}");
+    assert!(!other.contains("was off"), "{other}");
 }
 
 #[test]
@@ -254,22 +253,22 @@ fn a_client_that_renews_the_key_of_another_takes_it_for_its_own() {
     assert!(blind.outcome.double > seconds(1), "{}", blind.outcome.double);
     let told = "A renews the key without looking whose it is. It is B’s.";
     assert!(!steps(&blind, told).is_empty(), "{}", words::log_text(&blind));
-    assert!(said(&[link, "&extend=blind"].concat()).contains("renewed the key of another one"));
+    assert!(said(&[link, "&extend=blind"].concat()).contains("A renewed B’s key as its own"));
 }
 
 #[test]
 fn a_client_that_asks_after_a_lease_is_over_has_not_waited_for_it() {
     let late = said("scenario=crash&starts=0,60");
-    assert!(!late.contains("had to run out"), "{late}");
+    assert!(!late.contains("had to wait"), "{late}");
     let usual = said("scenario=crash");
-    assert!(usual.contains("A’s lease had to run out before B got the lock"), "{usual}");
+    assert!(usual.contains("B had to wait"), "{usual}");
 }
 
 #[test]
 fn a_server_counts_once_however_often_a_client_is_cut_off_from_it() {
     let link = "service=redlock&scenario=custom&faults=cut:A-redis4:0:0.1,cut:A-redis4:0.3:0.1,\
                 cut:A-redis5:0,jump:redis3:acquired:10";
-    assert!(!said(link).contains("only 2 of 5"), "{}", said(link));
+    assert!(!said(link).contains("only two of five"), "{}", said(link));
 }
 
 #[test]

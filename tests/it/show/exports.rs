@@ -45,9 +45,9 @@ fn the_log_begins_with_the_run_and_its_result() {
     let query = query("storage=fencing");
     let log = export::log(&query, &address(&query));
     let head = "https://your.host/locks/?storage=fencing\n\n\
-                Lock service: etcd\nScenario: A pauses\nThe storage checks: fencing tokens\n\
+                Lock service: etcd\nScenario: A freezes\nThe storage checks: fencing tokens\n\
                 Lease: 5 s\nPause: 8 s\nClients: 2\n\n\
-                Protected. The storage ends with “from B”. ";
+                B’s data is safe. ";
     assert!(log.starts_with(head), "{log}");
     assert!(log.ends_with(&words::log_text(&trace("storage=fencing"))), "{log}");
 }

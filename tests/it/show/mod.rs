@@ -1,8 +1,8 @@
 //! Tests of `src/show`.
 
-mod causes;
 mod corners;
 mod exports;
 mod goldens;
 mod picture;
 mod sentences;
+mod verdict;

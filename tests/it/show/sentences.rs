@@ -1,5 +1,6 @@
-//! The sentences about a run: its verdict, its log and its facts.
+//! The sentences about a run: its log and its facts.
 
+use crate::support::said;
 use lock_simulator::link::Query;
 use lock_simulator::show::{Scene, words};
 use lock_simulator::sim::Trace;
@@ -12,91 +13,6 @@ fn trace(query: &str) -> Trace {
 
 fn lines(query: &str) -> Vec<String> {
     words::log(&trace(query)).into_iter().map(|line| line.text).collect()
-}
-
-#[test]
-fn the_verdict_says_what_went_wrong_and_why() {
-    for (query, parts) in [
-        ("", &["A’s write arrived 3.1 s after etcd had ended its lease", "stopped for 8 s"][..]),
-        ("service=zookeeper", &["A stopped for 8 s on a lease of 5 s."]),
-        ("scenario=check-pause", &["had checked its lease, but then stopped for 8 s"]),
-        (
-            "service=redis&scenario=overrun",
-            &["A’s work took 8 s, on a lease of 5 s that it did not renew."],
-        ),
-        (
-            "service=redis&scenario=normal&work=300",
-            &["A’s late write fell", "The work takes 300 s, and nobody renews the lease of 5 s"],
-        ),
-        ("scenario=delay", &["A’s write was held up for 8 s on its way."]),
-        ("scenario=normal&latency=700&lease=2&renew=off", &["Nobody renews the lease of 2 s."]),
-        (
-            "service=redlock&scenario=clock-jump",
-            &[
-                "Two clients could rely on the lock at once, for 0.34 s",
-                "the clock of redis 3 stepped ahead by 6 s",
-                "B wrote over “from A”, which it had not read, so A’s update is lost",
-            ],
-        ),
-        ("pause=4.95&clients=5", &["was accepted. No later holder had written yet"]),
-        ("pause=5.2", &["A’s late write fell between B’s read and B’s write"]),
-        // The write that does the harm is not the first late one.
-        ("scenario=normal&work=8&clients=3&renew=off", &["A’s late write fell between B’s read"]),
-        ("storage=fencing", &["A’s late write was refused: its token 33 is lower than 34"]),
-        (
-            "scenario=crash",
-            &["A crashed. A’s lease had to run out before B got the lock, after 5.31 s."],
-        ),
-        // It names the next holder, not the client that waited longest.
-        (
-            "scenario=crash&service=redis&clients=5",
-            &["A’s lease had to run out before E got the lock, after 4.096 s"],
-        ),
-        ("obey=on", &["A noticed that its lease was over and did not write."]),
-        (
-            "latency=5000&lease=0.5&obey=on",
-            &["B lost its session while it waited, and gave up. A message takes 5 s."],
-        ),
-        (
-            "service=redis&latency=5000&lease=0.5",
-            &["A and B had not got the lock when the run ended, at 600 s."],
-        ),
-        (
-            "scenario=overrun&pause=300&renew=on&clients=5&work=300",
-            &["C, D and E had not got the lock", "cut short at 600 s, when B was not done"],
-        ),
-        // Either would be enough.
-        ("latency=5000", &["A stopped for 8 s on a lease of 5 s. A message takes 5 s."]),
-        ("scenario=clock-jump", &["The clock jump changed nothing"]),
-        ("service=redlock&scenario=clock-jump", &["A could reach only 3 of 5 servers"]),
-    ] {
-        let what = words::verdict(&trace(query)).what;
-        for part in parts {
-            assert!(what.contains(part), "{query}: {what}");
-        }
-    }
-}
-
-#[test]
-fn a_version_check_leaves_nothing_to_luck() {
-    let says = |query| Scene::new(trace(query).setup, None).verdict.says;
-    let late = "service=redis&storage=conditional&lease=10&pause=4&work=12";
-    assert_eq!(says(late), "A’s data is safe.");
-    assert_eq!(says("pause=4.95"), "Nothing is lost, by luck.");
-    assert_eq!(says("pause=4.95&storage=conditional"), "Nothing is lost.");
-    // Both have the lock at once, and B reads only after A has saved.
-    let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let why = Scene::new(trace(both).setup, None).verdict.why;
-    assert!(why.starts_with("The version check protects the data. "), "{why}");
-}
-
-#[test]
-fn nothing_is_said_about_writes_where_nobody_wrote() {
-    for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&obey=on"] {
-        let verdict = words::verdict(&trace(query));
-        assert_eq!(verdict.lead, "Nobody wrote. ");
-        assert!(!verdict.what.contains("Every write"), "{}", verdict.what);
-    }
 }
 
 #[test]
@@ -163,20 +79,6 @@ fn the_picture_in_words_tells_what_happened_to_whom() {
     let told = scene.spoken();
     for part in ["A gets", "clock", "A’s data is lost"] {
         assert!(told.contains(part), "{told}");
-    }
-}
-
-#[test]
-fn fencing_is_recommended_exactly_where_it_would_have_helped() {
-    let advised = |query| words::verdict(&trace(query)).remedy.contains("would have refused");
-    for query in ["", "scenario=overrun&renew=off", "scenario=delay", "service=zookeeper&pause=20"]
-    {
-        assert!(advised(query), "{query}");
-    }
-    for query in
-        ["pause=5.1", "renew=off&scenario=normal&work=300", "latency=5000", "service=redis"]
-    {
-        assert!(!advised(query), "{query}");
     }
 }
 
@@ -258,7 +160,7 @@ fn a_client_that_is_out_of_touch_again_and_again_takes_only_a_few_lines() {
     let first = [doubt, " That happens 4 times."].concat();
     let (back, lost) = (
         "A is in touch with ZooKeeper again.",
-        "A’s library hears that the lock is lost. A does not ask it.",
+        "A’s library has heard nothing for too long, and assumes that the lock is lost. A does not ask it.",
     );
     assert_eq!(told, [&first, back, doubt, lost]);
     // Here each answer comes a moment too late.
@@ -280,97 +182,8 @@ fn every_reason_of_the_storage_for_a_refusal_is_told() {
         let lines = lines(query);
         let refusals = lines.iter().filter(|line| line.contains("refuses"));
         assert!(refusals.clone().count() == 1 && refusals.clone().all(|line| line.contains(told)));
-        let what = words::verdict(&trace(query)).what;
-        assert!(what.contains("A’s late write was refused"), "{query}: {what}");
-    }
-}
-
-#[test]
-fn the_verdict_names_the_service_that_failed_and_how() {
-    for (query, part) in [
-        (
-            "service=redis&scenario=failover",
-            "the replica that took its place did not know of the lock yet",
-        ),
-        ("service=redis&scenario=failover&token=incr&storage=fencing", "the same token 33"),
-        ("service=redlock&scenario=failover", "redis 3 came back without its memory"),
-        ("service=redis&scenario=failover&storage=conditional", "Nothing was lost this time."),
-        (
-            "service=redis&scenario=clock-jump&clock=slew",
-            "so a lease of 5 s ended up to 2.5 ms early",
-        ),
-        ("scenario=failover", "The new leader knew of the lock"),
-        ("scenario=partition", "A could not reach etcd for 8 s"),
-        ("scenario=partition&obey=on", "A noticed that its lease was over and did not write."),
-        ("service=zookeeper&scenario=partition&obey=on", "had lost touch with ZooKeeper"),
-        ("service=chubby&lockdelay=10", "Chubby was still holding the lock back"),
-        (
-            "scenario=custom&renew=on&work=15&recheck=off&faults=pause:B:1:10",
-            "A client whose session had ended did not look for its own key",
-        ),
-    ] {
-        let what = words::verdict(&trace(query)).what;
-        assert!(what.contains(part), "{query}: {what}");
-    }
-}
-
-#[test]
-fn what_is_said_about_fencing_tokens_is_true_of_the_write_in_the_verdict() {
-    for (query, part) in [
-        ("latency=5000", "Fencing tokens alone are no help here, since the storage had seen no"),
-        ("storage=conditional&pause=5.2", "Fencing tokens alone are no help here, since"),
-        ("storage=fencing&pause=5.2", "Fencing tokens alone are no help here, since"),
-        ("renew=off&work=6&clients=3", "they would refuse this write, but not another"),
-        ("renew=off&work=300&lease=0.5&clients=5", "they would refuse this write, but not another"),
-    ] {
-        let said = words::verdict(&trace(query)).remedy;
-        assert!(said.contains(part), "{query}: {said}");
-    }
-    let said = words::verdict(&trace("service=redis&latency=5000")).remedy;
-    assert!(!said.contains("okens"), "{said}");
-}
-
-#[test]
-fn the_verdict_blames_the_fault_that_did_it_and_not_the_first_one() {
-    for (faults, part) in [
-        ("faults=pause:A:0:0.1,pause:A:work~0.25:8", "A stopped for 8 s"),
-        ("faults=pause:A:work:1,pause:A:work~0.5:8", "A stopped for 8 s"),
-        ("renew=on&faults=cut:A-service:acquired~0.1:0.2,pause:A:work~0.35:8", "A stopped for 8 s"),
-        (
-            "renew=on&work=8&faults=cut:A-service:acquired~0.1",
-            "A could not reach etcd, so its lease of 5 s was not renewed",
-        ),
-        // The write had left before the pause.
-        ("faults=pause:A:2:8,delay:A-storage:write:8", "A’s write was held up for 8 s"),
-        (
-            "renew=on&work=8&faults=cut:B-service:0.4:2,cut:A-service:0.4:9",
-            "A could not reach etcd for 9 s",
-        ),
-        ("service=redlock&renew=on&faults=cut:A-redis1:0:1,pause:A:work:8", "A stopped for 8 s"),
-        (
-            "service=redis&faults=jump:redis1:0:0.1,failover:service:acquired",
-            "Redis lost its primary",
-        ),
-        (
-            "service=redlock&faults=cut:A-redis4:0,cut:A-redis5:0,cut:B-redis1:0,\
-             jump:redis3:acquired:6",
-            "A could reach only 3 of 5 servers",
-        ),
-    ] {
-        let what = words::verdict(&trace(&format!("scenario=custom&{faults}"))).what;
-        assert!(what.contains(part), "{faults}: {what}");
-    }
-}
-
-#[test]
-fn nobody_is_said_to_have_waited_for_what_did_not_happen() {
-    for (query, part) in [
-        ("scenario=custom&faults=crash:A:write~0.045", "until A’s lease"),
-        ("clients=3&work=2&scenario=custom&faults=pause:A:work:6.3,crash:A:6.8", "until A’s lease"),
-        ("service=redlock&scenario=custom&faults=crash:redis3:0.3:0.1", "stayed away"),
-    ] {
-        let what = words::verdict(&trace(query)).what;
-        assert!(!what.contains(part), "{query}: {what}");
+        let what = said(&trace(query));
+        assert!(what.contains("B’s data is safe.") && what.contains("late"), "{query}: {what}");
     }
 }
 

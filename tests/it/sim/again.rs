@@ -27,14 +27,23 @@ fn a_client_that_loses_its_session_while_it_waits_stands_in_the_queue_once_more(
 }
 
 #[test]
-fn a_client_that_finds_its_lock_gone_when_it_gives_it_back_begins_again() {
+fn a_client_begins_again_at_most_twice_and_never_after_a_confirmed_write() {
     for &service in ServiceKind::ALL {
         let link = format!("service={}&scenario=overrun&renew=off&again=on", service.word());
-        let trace = linked(&link);
-        assert!(fresh_starts(&trace) > 0, "{service:?}");
-        // Nobody tries for ever.
-        assert!(fresh_starts(&trace) <= 4, "{service:?}");
+        assert_eq!(fresh_starts(&linked(&link)), 0, "{service:?}");
+        assert_eq!(fresh_starts(&linked(&format!("{link}&check=on"))), 2, "{service:?}");
     }
+    let frozen = linked("again=on&scenario=custom&faults=pause:A:write~0.01:8");
+    assert_eq!(fates(&frozen), [(A, true), (B, true)]);
+}
+
+#[test]
+fn events_say_which_attempt_they_belong_to() {
+    let trace = linked("storage=fencing&again=on");
+    let writes =
+        trace.events.iter().filter(|event| event.actor == lock_simulator::sim::Node::Storage);
+    let attempts: Vec<_> = writes.map(|event| event.attempt).collect();
+    assert_eq!(serde_json::json!(attempts), serde_json::json!([1, 1, 2]));
 }
 
 #[test]
@@ -49,9 +58,9 @@ fn where_all_goes_well_nobody_begins_again() {
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
     let run = Run::of(linked("storage=fencing&again=on").setup);
-    assert!(verdict(&run).why.ends_with("so A began again."), "{:?}", verdict(&run));
+    assert!(verdict(&run).reason.ends_with("so A began again."), "{:?}", verdict(&run));
     let story = Story::new(&run);
     assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
     let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").setup);
-    assert!(verdict(&vain).why.contains("has to start over"), "{:?}", verdict(&vain));
+    assert!(verdict(&vain).reason.contains("has to start over"), "{:?}", verdict(&vain));
 }

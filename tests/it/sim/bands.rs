@@ -23,6 +23,14 @@ fn bands(service: ServiceKind, storage: Policy, mark: bool) -> Vec<(u64, Headlin
     bands
 }
 
+/// The shortest of these pauses after which the late write is refused, if reads leave a mark.
+fn first_refusal(service: ServiceKind, storage: Policy) -> u64 {
+    let params = Params { service, storage, mark: true, renew: Renewal::Off, ..Params::default() };
+    let is_refused =
+        |&pause: &u64| run(Params { pause: millis(pause), ..params }).outcome.late_rejected > 0;
+    (0..=9_000).step_by(10).find(is_refused).expect("a long pause is refused")
+}
+
 fn headlines(bands: &[(u64, Headline)]) -> Vec<Headline> {
     bands.iter().map(|(_, headline)| *headline).collect()
 }
@@ -46,9 +54,13 @@ fn fencing_helps_once_b_has_written_and_with_marks_once_b_has_read() {
         assert_eq!(headlines(&fenced), [Safe, AtRisk, Corrupted, Protected], "{service:?}");
         assert_eq!(fenced[..3], any[..], "{service:?}");
         let marked = bands(service, Policy::Fencing, true);
-        assert_eq!(headlines(&marked), [Safe, AtRisk, Protected], "{service:?} {marked:?}");
-        assert_eq!(marked[..2], any[..2], "{service:?}");
-        assert_eq!(marked[2].0, any[2].0, "{service:?}: from B's read on");
+        assert_eq!(headlines(&marked), [Safe, Protected], "{service:?} {marked:?}");
+        assert_eq!(marked[1].0, any[1].0, "{service:?}");
+        assert_eq!(
+            first_refusal(service, Policy::Fencing),
+            any[2].0,
+            "{service:?}: from B's read on"
+        );
     }
 }
 
@@ -58,8 +70,8 @@ fn conditional_writes_never_lose_an_update() {
         let any = bands(service, Policy::Any, false);
         let conditional = bands(service, Policy::Conditional, false);
         // While A's late write comes before B's, it is accepted; B's then conflicts with it.
-        assert_eq!(headlines(&conditional), [Safe, AtRisk, Protected], "{service:?}");
-        assert_eq!(conditional[..2], any[..2], "{service:?}");
+        assert_eq!(headlines(&conditional), [Safe, Protected], "{service:?}");
+        assert_eq!(conditional[1].0, any[1].0, "{service:?}");
     }
 }
 
@@ -68,8 +80,12 @@ fn with_lock_values_a_late_write_is_refused_from_the_read_of_the_next_holder_on(
     for &service in with_values() {
         let any = bands(service, Policy::Any, false);
         let value = bands(service, Policy::Value, false);
-        assert_eq!(headlines(&value), [Safe, AtRisk, Protected], "{service:?} {value:?}");
-        assert_eq!((value[1].0, value[2].0), (any[1].0, any[2].0), "{service:?}");
+        assert_eq!(headlines(&value), [Safe, Protected], "{service:?} {value:?}");
+        assert_eq!(
+            (value[1].0, first_refusal(service, Policy::Value)),
+            (any[1].0, any[2].0),
+            "{service:?}"
+        );
     }
 }
 

@@ -4,9 +4,7 @@ use crate::support::{
     A, B, acquired, arrived, at, ended, ending, fates, first, granted, has, linked, overlap,
     seconds, spans_of, when, writes,
 };
-use lock_simulator::sim::{
-    Ended, EventKind, GapKind, Headline, Refusal, SpanKind, Time, Token, Trace,
-};
+use lock_simulator::sim::{Ended, EventKind, Headline, Refusal, SpanKind, Time, Token, Trace};
 
 /// Whether two clients ever hold the lock, or may rely on it, at the same time.
 fn two_holders(trace: &Trace) -> bool {
@@ -21,12 +19,6 @@ fn a_lock_delay_longer_than_the_rest_of_the_pause_makes_b_wait_until_a_has_writt
     let (held_back, until) = (ended(&trace, A, Ended::Expired), at(15_020));
     assert_eq!((held_back, granted(&trace, B)), (at(5_020), until));
     assert!(has(&trace, |kind| kind == EventKind::HeldBack { until }));
-    let gaps = trace.gaps();
-    assert!(
-        matches!(gaps[..], [gap] if (gap.kind, gap.from, gap.to)
-            == (GapKind::HeldBack, held_back, until)),
-        "{gaps:?}"
-    );
     // A's write arrives while nobody has the lock, and only A thinks that it has.
     let late = arrived(&trace, A);
     assert!(held_back < late && late < until);
@@ -119,9 +111,12 @@ fn cut_for(length: u64) -> Trace {
 fn after_45_s_of_grace_a_client_takes_its_session_for_lost_by_itself() {
     let trace = cut_for(90);
     let doubt = when(&trace, A, EventKind::InDoubt);
-    assert_eq!(when(&trace, A, EventKind::LearnedLoss { heeded: false }), doubt + seconds(45));
+    assert_eq!(
+        when(&trace, A, EventKind::LearnedLoss { heeded: false, assumed: true }),
+        doubt + seconds(45)
+    );
     assert!(
-        when(&trace, A, EventKind::LearnedLoss { heeded: false }) < at(92_000),
+        when(&trace, A, EventKind::LearnedLoss { heeded: false, assumed: true }) < at(92_000),
         "it was cut off all the time"
     );
 }
@@ -130,11 +125,11 @@ fn after_45_s_of_grace_a_client_takes_its_session_for_lost_by_itself() {
 fn within_the_grace_the_next_answer_tells_whether_the_session_still_lives() {
     // Longer than the lease: the next answer says that the session is lost.
     let lost = cut_for(20);
-    let told = when(&lost, A, EventKind::LearnedLoss { heeded: false });
+    let told = when(&lost, A, EventKind::LearnedLoss { heeded: false, assumed: false });
     assert!(at(22_000) < told && told < at(22_600), "{told}");
     // Shorter than the lease by the master's clock: the client was never in doubt.
     let kept = cut_for(2);
-    for kind in [EventKind::InDoubt, EventKind::LearnedLoss { heeded: false }] {
+    for kind in [EventKind::InDoubt, EventKind::LearnedLoss { heeded: false, assumed: true }] {
         assert!(!has(&kept, |found| found == kind), "{kind:?}");
     }
     // In between: it was in jeopardy, but the master changed meanwhile and gave it more time.
@@ -144,7 +139,7 @@ fn within_the_grace_the_next_answer_tells_whether_the_session_still_lives() {
     );
     let back = when(&trace, A, EventKind::BackInTouch);
     assert!(when(&trace, A, EventKind::InDoubt) < back);
-    assert!(!has(&trace, |kind| kind == EventKind::LearnedLoss { heeded: false }));
+    assert!(!has(&trace, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
     assert!(back > Time::ZERO);
 }

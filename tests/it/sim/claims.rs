@@ -1,7 +1,7 @@
 //! What the introduction to the subject claims, one claim after the other.
 
 use crate::support::{A, B, acquired, arrived, at, ending, fates, granted, linked, with_values};
-use Headline::{AtRisk, Corrupted, Protected, Safe};
+use Headline::{Corrupted, Protected, Safe};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{ClientId, Headline, Impossible, Policy, ServiceKind};
 
@@ -106,7 +106,7 @@ fn clocks_that_are_slewed_avoid_the_jump_and_random_values_can_be_checked_at_the
         let checked = linked(&format!("service={service}&storage=value"));
         assert_eq!(ending(&checked), (Some(B), Protected), "{service}");
         let jumped = linked(&format!("service={service}&scenario=clock-jump&storage=value"));
-        assert_eq!(ending(&jumped), (Some(B), AtRisk), "{service}");
+        assert_eq!(ending(&jumped), (Some(B), Protected), "{service}");
     }
 }
 

@@ -91,7 +91,7 @@ fn a_renewal_at_exactly_the_end_comes_in_time_for_redis_and_too_late_for_etcd() 
         (ServiceKind::Chubby, false),
     ] {
         let trace = linked(&link(service));
-        let lost = has(&trace, |kind| kind == EventKind::LearnedLoss { heeded: false });
+        let lost = has(&trace, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. }));
         assert_eq!(lost, !in_time, "{service:?}");
     }
 }

@@ -2,11 +2,10 @@
 
 use crate::support::{
     A, B, acquired, at, ended, ending, fates, first, granted, has, linked, millis, overlap, run,
-    seconds, spans_of, with_tokens,
+    said, seconds, spans_of, with_tokens,
 };
-use lock_simulator::show::words;
 use lock_simulator::sim::{
-    Ended, EventKind, GapKind, Headline, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
+    Ended, EventKind, Headline, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
 };
 
 #[test]
@@ -43,9 +42,6 @@ fn without_a_leader_nobody_is_answered_and_no_lease_ends() {
         let [lost, elected] = [EventKind::LeaderLost, EventKind::LeaderElected]
             .map(|kind| first(&trace, |event| event.kind == kind));
         assert_eq!((lost, elected), (at(4_900), at(5_900)), "{service:?}");
-        let gaps = trace.gaps();
-        let leaderless = gaps.iter().find(|gap| gap.kind == GapKind::Leaderless);
-        assert_eq!(leaderless.map(|gap| (gap.from, gap.to)), Some((lost, elected)));
         assert!(ended(&trace, A, Ended::Expired) >= elected + seconds(5), "{service:?}");
         let during = |event: &&lock_simulator::sim::Event| {
             matches!(event.kind, EventKind::Extended { .. })
@@ -69,8 +65,8 @@ fn what_was_asked_without_a_leader_is_answered_by_the_next_one() {
         assert_eq!(granted(&trace, B), released, "{service:?}");
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
         assert_eq!(trace.outcome.double, seconds(0), "{service:?}");
-        let said = words::verdict(&trace).what;
-        assert!(said.contains("The new leader knew of the lock"), "{said}");
+        let said = said(&trace);
+        assert!(said.contains("kept the lock through it"), "{said}");
     }
 }
 
@@ -82,8 +78,8 @@ fn a_failover_of_redis_gives_the_lock_to_two_clients() {
     assert!(overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
     assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
-    let said = words::verdict(&trace).what;
-    assert!(said.contains("lost its primary"), "{said}");
+    let said = said(&trace);
+    assert!(said.contains("failed over and forgot A’s lock"), "{said}");
 }
 
 #[test]
@@ -96,8 +92,8 @@ fn after_a_failover_the_counter_of_redis_gives_both_clients_the_same_token() {
         // The storage lets both in, so fencing does not save A's update.
         assert_eq!(fates(&trace), [(A, true), (B, true)]);
         assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
-        let said = words::verdict(&trace).what;
-        assert!(said.contains("A and B have the same token 33"), "{said}");
+        let said = said(&trace);
+        assert!(said.contains("A and B got the same token, 33"), "{said}");
     }
 }
 
@@ -151,7 +147,7 @@ fn an_old_primary_of_redis_goes_on_renewing_a_lock_that_somebody_else_has_by_now
     let short = linked(&link("split:A:2:5"));
     let stepped_down = first(&short, |event| event.kind == EventKind::SteppedDown { client: A });
     assert_eq!(stepped_down, at(7_000));
-    assert!(has(&short, |kind| kind == EventKind::LearnedLoss { heeded: false }));
+    assert!(has(&short, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
 }
 
 #[test]

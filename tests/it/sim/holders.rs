@@ -2,10 +2,9 @@
 //! waiter that has lost its session.
 
 use crate::support::{
-    A, B, acquired, at, c, ended, ending, fates, first, granted, has, linked, overlap, spans_of,
-    when, with_tokens,
+    A, B, acquired, at, c, ended, ending, fates, first, granted, has, linked, overlap, said,
+    spans_of, when, with_tokens,
 };
-use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Ended, EventKind, GaveUp, Headline, ServiceKind, SpanKind, Time, Trace,
 };
@@ -50,9 +49,9 @@ fn a_naive_release_frees_the_lock_of_the_next_holder_and_a_third_client_gets_in(
     let promises = spans_of(&trace, SpanKind::Promise);
     let (one, other) = overlap(&promises).expect("two could rely on it at once");
     assert!(![one.client, other.client].contains(&A), "{one:?} {other:?}");
-    let said = words::verdict(&trace);
-    let expected = format!("A deleted {second}’s key when it meant to give back its own");
-    assert!(said.what.contains(&expected), "{said:?}");
+    let said = said(&trace);
+    let expected = format!("A deleted {second}’s key");
+    assert!(said.contains(&expected), "{said:?}");
     // The careful script on the same run leaves the key alone.
     let safe = late_release(ServiceKind::Redis, "");
     assert!(!has(&safe, |kind| matches!(
@@ -76,11 +75,11 @@ fn an_extension_that_does_not_look_revives_a_lock_that_was_gone() {
     );
     let truths = spans_of(&revived, SpanKind::Truth);
     assert_eq!(truths.iter().filter(|span| span.client == A).count(), 2, "{truths:?}");
-    assert!(!has(&revived, |kind| kind == EventKind::LearnedLoss { heeded: false }));
+    assert!(!has(&revived, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
     let careful = linked(
         "service=redis&scenario=custom&renew=on&work=3&faults=pause:A:work~0.25:8,pause:B:0.3:20",
     );
-    assert!(has(&careful, |kind| kind == EventKind::LearnedLoss { heeded: false }));
+    assert!(has(&careful, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
 }
 
 /// B is stopped from 1 s to 11 s, longer than its session lives, and A works until 15 s.
@@ -151,17 +150,20 @@ fn two_holders_by_the_fault_of_the_service_are_told_apart_from_one_that_outlived
         "service=redlock&scenario=failover",
     ] {
         let trace = linked(link);
-        let said = words::verdict(&trace).what;
+        let said = said(&trace);
         assert!(!trace.outcome.double.is_zero(), "{link}");
-        assert!(said.starts_with("Two clients could rely on the lock at once"), "{link}: {said}");
+        assert!(said.contains("A and B had the lock at once"), "{link}: {said}");
     }
     for &service in ServiceKind::ALL {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
             let trace = linked(&format!("service={}&scenario={scenario}", service.word()));
-            let said = words::verdict(&trace).what;
+            let said = said(&trace);
             assert!(trace.outcome.double.is_zero(), "{service:?} {scenario}");
             assert!(!trace.outcome.overlap.is_zero(), "{service:?} {scenario}");
-            assert!(said.starts_with("A’s write arrived"), "{service:?} {scenario}: {said}");
+            assert!(
+                said.contains("on a lease of 5 s") && !said.contains("at once"),
+                "{service:?} {scenario}: {said}"
+            );
         }
     }
 }

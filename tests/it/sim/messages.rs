@@ -1,7 +1,8 @@
 //! Messages between a client and a server or the storage that come late or never.
 
 use crate::support::{
-    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, seconds, spans_of, when,
+    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, said, seconds,
+    spans_of, when,
 };
 use lock_simulator::show::words;
 use lock_simulator::sim::{
@@ -91,8 +92,8 @@ fn a_client_whose_read_is_not_answered_reads_again() {
 fn work_that_waits_for_the_storage_can_outlast_a_lease_that_nobody_renews() {
     let trace = linked("service=redis&scenario=custom&faults=delay:storage-A:0:8");
     assert_eq!(ending(&trace).1, Headline::Corrupted);
-    let why = words::verdict(&trace).what;
-    assert!(why.contains("The answer to A’s read was held up for 8 s on its way."), "{why}");
+    let why = said(&trace);
+    assert!(why.contains("The answer to A’s read was 8 s late"), "{why}");
 }
 
 #[test]

@@ -35,8 +35,8 @@ fn expected(
         (ClockJump | Failover, _) if with_tokens().contains(&service) => (Some(B), Headline::Safe),
         // Two clients rely on the lock at once. With conditional writes, the first to write wins.
         // With lock values, B wins, because it is the last to leave its value.
-        (ClockJump | Failover, Policy::Conditional) => (Some(A), Headline::AtRisk),
-        (ClockJump | Failover, Policy::Value) => (Some(B), Headline::AtRisk),
+        (ClockJump | Failover, Policy::Conditional) => (Some(A), Headline::Protected),
+        (ClockJump | Failover, Policy::Value) => (Some(B), Headline::Protected),
         (ClockJump | Failover, _) => (Some(B), Headline::Corrupted),
     }
 }
@@ -278,7 +278,12 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
     ];
     let mut judge = Judge::default();
     for (second, (actor, kind)) in story.into_iter().enumerate() {
-        judge.observe(Event { at: Time::ZERO + seconds(second as u64), actor, kind });
+        judge.observe(Event {
+            at: Time::ZERO + seconds(second as u64),
+            actor,
+            attempt: None,
+            kind,
+        });
     }
     let outcome = judge.conclude(RunEnd { at: at(7_000), ..RunEnd::default() });
     assert_eq!((outcome.late_accepted, outcome.overwritten, outcome.lost_updates), (0, 0, 1));
@@ -308,7 +313,8 @@ fn the_headline_is_the_worst_of_what_happened() {
         (late, Headline::AtRisk),
         (double, Headline::AtRisk),
         (lost, Headline::Corrupted),
-        (overwritten, Headline::Corrupted),
+        // A late write that has read the newer data loses nothing.
+        (overwritten, Headline::AtRisk),
     ] {
         assert_eq!(outcome.headline(), headline, "{outcome:?}");
     }

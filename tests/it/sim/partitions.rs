@@ -35,10 +35,13 @@ fn a_client_of_zookeeper_is_told_disconnected_after_two_thirds_and_lost_after_fo
     let heard = last_heard(&trace);
     let thirds = |count| heard + seconds(5) * count / 3;
     assert_eq!(when(&trace, A, EventKind::InDoubt), thirds(2));
-    assert_eq!(when(&trace, A, EventKind::LearnedLoss { heeded: false }), thirds(4));
+    assert_eq!(when(&trace, A, EventKind::LearnedLoss { heeded: false, assumed: true }), thirds(4));
     assert!(when(&trace, A, EventKind::InDoubt) < when(&trace, A, EventKind::PromiseOver));
     // It finds out only after the service has given the lock to B.
-    assert!(granted(&trace, B) < when(&trace, A, EventKind::LearnedLoss { heeded: false }));
+    assert!(
+        granted(&trace, B)
+            < when(&trace, A, EventKind::LearnedLoss { heeded: false, assumed: true })
+    );
 }
 
 #[test]
@@ -58,7 +61,7 @@ fn a_client_of_zookeeper_that_comes_back_in_time_goes_on() {
     let [doubt, back] =
         [EventKind::InDoubt, EventKind::BackInTouch].map(|kind| when(&trace, A, kind));
     assert!(doubt < back && at(6_000) < back && back < at(6_600), "{doubt} {back}");
-    assert!(!has(&trace, |kind| kind == EventKind::LearnedLoss { heeded: false }));
+    assert!(!has(&trace, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
     assert_eq!(ending(&trace), (Some(B), Headline::Safe));
 }
@@ -66,7 +69,7 @@ fn a_client_of_zookeeper_that_comes_back_in_time_goes_on() {
 #[test]
 fn a_client_of_etcd_finds_out_by_itself_at_a_whole_second_a_ttl_after_the_last_answer() {
     let trace = cut_for(ServiceKind::Etcd, "20", "");
-    let lost = when(&trace, A, EventKind::LearnedLoss { heeded: false });
+    let lost = when(&trace, A, EventKind::LearnedLoss { heeded: false, assumed: true });
     let deadline = last_heard(&trace) + seconds(5);
     assert_eq!(lost, deadline.round_up(seconds(1)));
     // That can be after the server has revoked the lease, and is here.
@@ -91,7 +94,7 @@ fn without_renewal_no_library_finds_out_anything() {
             "service={}&scenario=custom&renew=off&work=60&faults=cut:A-service:2:50",
             service.word()
         ));
-        for kind in [EventKind::InDoubt, EventKind::LearnedLoss { heeded: false }] {
+        for kind in [EventKind::InDoubt, EventKind::LearnedLoss { heeded: false, assumed: true }] {
             assert!(!has(&trace, |found| found == kind), "{service:?} {kind:?}");
         }
     }

@@ -1,6 +1,6 @@
 //! What is true of every run, over random setups.
 
-use crate::support::{custom_setups, seconds, setups};
+use crate::support::{custom_setups, said, seconds, setups};
 use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Event, EventKind, Fault, GaveUp, Headline, Judge, Observer as _, Outcome,
@@ -250,7 +250,7 @@ proptest! {
 }
 
 proptest! {
-    // A verdict tries the remedies, so each of these takes up to ten runs.
+    // A verdict looks for causes, so each of these takes several runs.
     #![proptest_config(ProptestConfig { cases: 30, ..ProptestConfig::default() })]
 
     #[test]
@@ -263,8 +263,8 @@ proptest! {
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));
         prop_assert!(lines.is_sorted_by_key(|line| (line.at, line.event)));
-        let verdict = words::verdict(&trace);
-        for sentence in lines.iter().map(|line| &line.text).chain([&verdict.what]) {
+        let verdict = said(&trace);
+        for sentence in lines.iter().map(|line| &line.text).chain([&verdict]) {
             prop_assert!(sentence.ends_with('.') && !sentence.contains("  "), "{}", sentence);
             let fine = sentence.split(|letter: char| !letter.is_ascii_digit() && letter != '.');
             for number in fine.filter_map(|number| number.trim_end_matches('.').split_once('.')) {

@@ -2,9 +2,8 @@
 //! rely on the lock.
 
 use crate::support::{
-    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, run, seconds,
+    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, run, said, seconds,
 };
-use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Duration, Ended, EventKind, Headline, Node, Params, Scenario, ServiceKind, SpanKind,
     Time, Trace,
@@ -57,9 +56,7 @@ fn servers_that_lose_their_memory_let_b_in_if_they_come_back_too_soon() {
 fn a_server_that_stays_away_until_every_key_is_over_is_the_remedy_for_lost_memory() {
     let trace = linked("service=redlock&scenario=failover");
     assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
-    let verdict = words::verdict(&trace);
-    assert!(verdict.what.contains("redis 3 came back without its memory"), "{}", verdict.what);
-    assert!(verdict.remedy.contains("stayed away"), "{}", verdict.remedy);
+    assert!(said(&trace).contains("Redis 3 forgot its keys"));
     let delayed = linked("service=redlock&scenario=failover&restart=delayed");
     assert_eq!(ending(&delayed), (Some(B), Headline::Safe));
     assert_eq!(delayed.outcome.double, Duration::ZERO);
@@ -98,7 +95,7 @@ fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_fr
     for key in keys.filter(|span| matches!(span.kind, SpanKind::Key(_))) {
         assert!(key.to.since(key.from) < millis(200), "{key:?}");
     }
-    assert!(words::verdict(&trace).what.contains("A had not got the lock when the run ended"));
+    assert!(said(&trace).contains("A never gets the lock"));
 }
 
 #[test]

@@ -44,12 +44,14 @@ fn etcd_renews_no_lease_at_exactly_its_ttl_though_it_is_not_revoked_yet() {
         let extended = |event: &&Event| {
             matches!(event.kind, EventKind::Extended { .. }) && event.client() == Some(A)
         };
-        let told = |event: &&Event| event.kind == EventKind::LearnedLoss { heeded: false };
+        let told =
+            |event: &&Event| matches!(event.kind, EventKind::LearnedLoss { heeded: false, .. });
         assert_eq!(trace.events.iter().any(|event| extended(&event)), renewed);
         assert_eq!(trace.events.iter().any(|event| told(&event)), !renewed);
         if !renewed {
-            let learned =
-                first(&trace, |event| event.kind == EventKind::LearnedLoss { heeded: false });
+            let learned = first(&trace, |event| {
+                matches!(event.kind, EventKind::LearnedLoss { heeded: false, .. })
+            });
             assert_eq!(learned, at(5_520), "the answer waits for the revocation");
         }
     }

@@ -1,10 +1,9 @@
 //! What each storage policy prevents, in random runs and in chosen cases.
 
 use crate::support::{
-    A, B, custom_setups, ending, fates, has, linked, millis, run, seconds, setups, with_tokens,
-    with_values, writes,
+    A, B, custom_setups, ending, fates, has, linked, millis, run, said, seconds, setups,
+    with_tokens, with_values, writes,
 };
-use lock_simulator::show::words;
 use lock_simulator::sim::{
     EventKind, FaultKind, Headline, Params, Policy, Refusal, Scenario, ServiceKind, Setup, Token,
     Trace, Version,
@@ -138,7 +137,7 @@ fn with_conditional_writes_the_first_writer_wins_though_its_lease_is_over() {
     // A's late write falls between B's read and B's write, and B learns of the conflict.
     let trace = linked("storage=conditional&pause=5");
     assert_eq!(fates(&trace), [(A, true), (B, false)]);
-    assert_eq!(ending(&trace), (Some(A), Headline::AtRisk));
+    assert_eq!(ending(&trace), (Some(A), Headline::Protected));
     assert_eq!((trace.outcome.conflicts, trace.outcome.lost_updates), (1, 0));
 }
 
@@ -158,7 +157,7 @@ fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
         let scenario = Scenario::ClockJump;
         let jump = run(Params { scenario, ..base });
         assert_eq!(fates(&jump), [(A, false), (B, true)], "{service:?}");
-        assert_eq!(ending(&jump), (Some(B), Headline::AtRisk), "{service:?}");
+        assert_eq!(ending(&jump), (Some(B), Headline::Protected), "{service:?}");
         assert_eq!(jump.outcome.conflicts, 1, "{service:?}");
     }
 }
@@ -167,12 +166,11 @@ fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
 fn a_conflict_is_told_apart_from_a_late_write_that_was_refused() {
     let conflict = linked("service=redis&scenario=clock-jump&storage=conditional");
     assert_eq!((conflict.outcome.conflicts, conflict.outcome.late_rejected), (1, 0));
-    let said = words::verdict(&conflict).what;
-    assert!(said.contains("B’s write was refused, though it was not late"), "{said}");
+    assert!(said(&conflict).contains("The storage refused B’s write"));
     let late = linked("storage=conditional");
     assert_eq!((late.outcome.conflicts, late.outcome.late_rejected), (0, 1));
-    let said = words::verdict(&late).what;
-    assert!(said.contains("A’s late write was refused"), "{said}");
+    let said = said(&late);
+    assert!(said.contains("The storage refused A’s late write"), "{said}");
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use lock_simulator::explore::table::{Grade, cells, settings};
+use lock_simulator::explore::table::{cells, settings};
 use lock_simulator::link::Query;
 use lock_simulator::show::words::stored_name;
 use lock_simulator::sim::{Headline, Outcome, Policy};
@@ -22,7 +22,7 @@ const CLAIMS: [(&str, &str, Headline); 21] = [
     ("storage=fencing&pause=5.2", "from B", Headline::Corrupted),
     ("storage=fencing&mark=on&pause=5.2", "from B", Headline::Protected),
     ("storage=conditional", "from B", Headline::Protected),
-    ("storage=conditional&pause=5.2", "from A", Headline::AtRisk),
+    ("storage=conditional&pause=5.2", "from A", Headline::Protected),
     (
         "service=chubby&storage=fencing&lockdelay=10&sequencer=checked",
         "from B",
@@ -69,12 +69,12 @@ fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_n
     for (service, scenario) in cells() {
         let of = |storage| {
             let query = settings(&Query::default(), service, scenario, storage);
-            Grade::of(&Outcome::of(query.setup()))
+            Outcome::of(query.setup()).headline()
         };
-        assert_ne!(of(Policy::Conditional), Grade::Lost, "{service:?}, {scenario:?}");
+        assert_ne!(of(Policy::Conditional), Headline::Corrupted, "{service:?}, {scenario:?}");
         let is_lost = |(other, scenario)| {
             let query = settings(&Query::default(), other, scenario, Policy::Any);
-            other == service && Grade::of(&Outcome::of(query.setup())) == Grade::Lost
+            other == service && Outcome::of(query.setup()).headline() == Headline::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");
     }

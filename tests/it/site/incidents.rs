@@ -183,7 +183,7 @@ fn the_gallery_links_every_run_with_what_became_of_the_data() {
             (Run::of(Query::parse(text).0.setup()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
         let (said, _) = rest.split_once("</a>").expect(text);
-        assert!(said.ends_with(&verdict(&run).says), "{said}");
+        assert!(said.ends_with(&verdict(&run).title), "{said}");
     }
 }
 

@@ -1,6 +1,5 @@
 //! What several tests need.
 
-pub mod advice;
 pub mod model;
 mod random;
 pub mod schedules;
@@ -8,11 +7,12 @@ pub mod schedules;
 use std::sync::LazyLock;
 
 use lock_simulator::link::Query;
+use lock_simulator::show::{Run, verdict};
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, Headline, Params, Policy, ServiceKind, Setup,
     Span, SpanKind, Time, Token, Trace, Write,
 };
-pub use random::{custom_setups, setups};
+pub use random::{any_setups, custom_setups, sample, setups, small_setups};
 
 /// The client that the fault of every scenario happens to.
 pub const A: ClientId = ClientId::A;
@@ -34,6 +34,17 @@ pub fn linked(link: &str) -> Trace {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
     Trace::of(query.setup())
+}
+
+/// The page's verdict on a run, with plain spaces.
+pub fn said(trace: &Trace) -> String {
+    let verdict = verdict(&Run::new(trace.clone()));
+    format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
+}
+
+/// The link of a setup.
+pub fn link(setup: &Setup) -> String {
+    Query::from(*setup.params()).print()
 }
 
 /// Every service with every policy that it can have.
@@ -153,4 +164,10 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
         };
         spans[..index].iter().find(meets).map(|other| (*one, *other))
     })
+}
+
+/// Random runs with every key that are short enough for a search without shortcuts.
+pub fn search_bases() -> impl Iterator<Item = Setup> {
+    let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
+    bases.filter(|setup| Trace::of(*setup).events.len() < 50)
 }

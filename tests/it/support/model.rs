@@ -7,7 +7,7 @@
 
 use lock_simulator::explore::search::{Bounds, Scope};
 use lock_simulator::sim::{
-    ClientId, Duration, FaultKind, Judge, Outcome, RunEnd, Setup, Time, Way, World,
+    Attempt, ClientId, Duration, FaultKind, Judge, Outcome, RunEnd, Setup, Time, Way, World,
 };
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
@@ -42,7 +42,7 @@ pub struct State {
     /// The place in the run, if faults can begin or end there.
     place: Option<Place>,
     /// The clients that have come to their write.
-    at_write: Vec<ClientId>,
+    at_write: Vec<(ClientId, Attempt)>,
     /// How many of the possible actions at this place have been taken or left out.
     taken: usize,
 }
@@ -50,7 +50,7 @@ pub struct State {
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
 enum Place {
     Step(Time),
-    Write(ClientId),
+    Write((ClientId, Attempt)),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
@@ -172,8 +172,11 @@ impl State {
                 FaultKind::Pause { client, .. }
                 | FaultKind::Crash { client }
                 | FaultKind::Delay { client, way: Way::ToStorage, .. },
-                Place::Write(writer),
-            ) => client == writer,
+                Place::Write((writer, attempt)),
+            ) => {
+                client == writer
+                    && (attempt == Attempt::FIRST || matches!(kind, FaultKind::Delay { .. }))
+            }
             (FaultKind::Delay { way: Way::ToStorage, .. }, Place::Step(_))
             | (_, Place::Write(_)) => false,
             (FaultKind::Pause { client, .. } | FaultKind::Crash { client }, Place::Step(_)) => {

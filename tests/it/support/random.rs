@@ -2,12 +2,15 @@
 
 use std::ops::RangeInclusive;
 
+use lock_simulator::link::{KEYS, Key, Kind, Query, Value};
 use lock_simulator::sim::{
     Anchor, Care, ClientId, ClockSetting, Direction, Duration, Extension, Fault, FaultKind,
     FaultList, Params, Policy, Ppm, Renewal, Restart, Scenario, SequencerCheck, ServerId,
-    ServiceKind, Setup, Start, Time, TokenSource, Way, limits,
+    ServiceKind, Setup, Start, Starts, Time, TokenSource, Way, limits,
 };
 use proptest::prelude::*;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::TestRunner;
 
 /// A length within a range: its ends, something near them, or anything between.
 fn lengths(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
@@ -234,4 +237,55 @@ prop_compose! {
             ..options
         })
     }
+}
+
+/// A value for a key, by its kind alone. Lengths are short, so that a run has few steps.
+fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
+    let short = |range: &RangeInclusive<Duration>, millis| {
+        let least = *range.start();
+        up_to(Duration::from_millis(millis))
+            .prop_map(move |more| Value::Length(least + more))
+            .boxed()
+    };
+    let or_default = |other| prop_oneof![2 => Just(key.default()), 1 => other].boxed();
+    match &key.kind {
+        Kind::Choice(words) => choice(words).prop_map(Value::Word).boxed(),
+        Kind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
+        Kind::Seconds(range) => short(range, 3_000),
+        Kind::Millis(range) => or_default(short(range, 300)),
+        Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
+        Kind::Faults => proptest::collection::vec(faults(), 0..4)
+            .prop_map(|list| Value::Faults(list.iter().collect()))
+            .boxed(),
+        Kind::Starts => or_default(
+            up_to(Duration::from_secs(2))
+                .prop_map(|at| Value::Starts(Starts::default().with(ClientId::A, at)))
+                .boxed(),
+        ),
+        Kind::Controls | Kind::Quiz | Kind::Ask => Just(key.default()).boxed(),
+    }
+}
+
+/// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
+pub fn small_setups() -> impl Strategy<Value = Setup> {
+    let values: Vec<_> = KEYS.iter().map(|key| small_value(key)).collect();
+    (values, any::<bool>()).prop_map(|(values, is_custom)| {
+        let mut query = Query::default();
+        KEYS.iter().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
+        let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
+        settle(Params { scenario, ..query.params })
+    })
+}
+
+/// Setups of all three kinds.
+pub fn any_setups() -> impl Strategy<Value = Setup> {
+    prop_oneof![setups(), custom_setups(ServiceKind::ALL), small_setups()]
+}
+
+/// Endless values of a strategy, the same ones every time.
+pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
+    let mut runner = TestRunner::deterministic();
+    std::iter::repeat_with(move || {
+        strategy.new_tree(&mut runner).expect("there is a value").current()
+    })
 }

@@ -3,8 +3,9 @@
 
 use lock_simulator::explore::search::{Badness, Bounds, Kinds, Scope, SearchedFault};
 use lock_simulator::sim::{
-    Anchor, ClientId, Direction, Duration, Event, EventKind, Fault, FaultKind, FaultList, Observer,
-    Outcome, Params, ServerId, ServiceKind, Setup, Start, Time, Way, World, limits,
+    Anchor, Attempt, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Fault,
+    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, ServerId, ServiceKind, Setup, Start,
+    Time, Way, World, limits,
 };
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
@@ -78,6 +79,8 @@ struct Record {
     times: Vec<Time>,
     begun: Vec<(usize, Time)>,
     writes: Vec<(ClientId, Time)>,
+    /// When clients sent a write in a later attempt.
+    retries: Vec<(ClientId, Time)>,
     /// When each client was done or dead.
     over: Vec<(ClientId, Time)>,
 }
@@ -89,10 +92,21 @@ impl Observer for Record {
         {
             self.writes.push((write.client, event.at));
         }
-        if let (EventKind::Finished | EventKind::GaveUp { .. } | EventKind::Crashed, Some(client)) =
-            (event.kind, event.client())
+        if let (
+            EventKind::Finished
+            | EventKind::GaveUp { why: GaveUp::SessionEnded }
+            | EventKind::Crashed,
+            Some(client),
+        ) = (event.kind, event.client())
         {
             self.over.push((client, event.at));
+        }
+        match (event.kind, event.client()) {
+            (EventKind::Releasing, Some(client)) => self.over.retain(|(over, _)| *over != client),
+            (EventKind::WriteSent { .. }, Some(client)) if event.attempt > Some(Attempt::FIRST) => {
+                self.retries.push((client, event.at))
+            }
+            _ => {}
         }
     }
 
@@ -136,7 +150,8 @@ impl All {
             };
             let begun = match one.fault.kind {
                 FaultKind::Delay { client, .. } => {
-                    let arrived = record.writes.iter().find(|(writer, _)| *writer == client);
+                    let arrived =
+                        record.writes.iter().find(|(writer, at)| *writer == client && at > begun);
                     match arrived {
                         Some((_, at)) => *at - longest,
                         None => continue,
@@ -145,7 +160,9 @@ impl All {
                 _ => *begun,
             };
             let ends = record.times.iter().filter(|at| **at >= from && **at > begun);
-            for &end in ends.filter(|at| **at <= begun + longest) {
+            // It can also outlast the run.
+            let last = Some(begun + longest).filter(|last| *last >= from);
+            for end in ends.copied().filter(|at| *at < begun + longest).chain(last) {
                 let mut added = added.to_vec();
                 added[number] = closed(*one, begun, end);
                 self.go_on(&added, end, left);
@@ -180,7 +197,10 @@ impl All {
                 };
                 record.over.iter().any(gone)
             };
-            let starts = starts.filter(|(_, at)| !only_at_write && !is_over(*at)).chain(at_write);
+            let is_retry = |at| matches!(kind, FaultKind::Delay { client, .. } if record.retries.contains(&(client, at)));
+            let starts = starts
+                .filter(|(_, at)| (!only_at_write || is_retry(*at)) && !is_over(*at))
+                .chain(at_write);
             for (start, at) in starts.collect::<Vec<_>>() {
                 let fault = Fault { start, kind };
                 let is_open = kind.has_variable_length();
@@ -248,6 +268,7 @@ impl All {
         let clients: Vec<ClientId> = setup.clients().collect();
         let servers: Vec<ServerId> = ServerId::first(setup.servers()).collect();
         let with_keys = self.base.has_values();
+        let is_slewed = self.base.clock == ClockSetting::Slew;
         let mut kinds = Vec::new();
         for kind in self.kinds.iter() {
             match kind {
@@ -273,7 +294,7 @@ impl All {
                         }
                     }
                 }
-                SearchedFault::Jump if with_keys => {
+                SearchedFault::Jump if with_keys || is_slewed => {
                     for &server in &servers {
                         let jumps = self.scope().jumps();
                         kinds.extend(jumps.map(|by| FaultKind::Jump { server, by }));
@@ -291,7 +312,7 @@ impl All {
                 SearchedFault::Split if self.base.service != ServiceKind::Redlock => kinds.extend(
                     clients.iter().map(|&client| FaultKind::Split { client, length: None }),
                 ),
-                SearchedFault::Back if with_keys && (self.base.check || self.base.obey) => {
+                SearchedFault::Back if with_keys || is_slewed => {
                     for &client in &clients {
                         let (to, jumps) = (Direction::Back, self.scope().jumps());
                         kinds.extend(jumps.map(|by| FaultKind::SetClock { client, to, by }));

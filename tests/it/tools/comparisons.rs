@@ -5,9 +5,10 @@ use lock_simulator::link::{
     Ask, Controls, KEYS, Key, Kind, LONGEST_PRINTED, Notice, Query, Value, View, control_names,
     schema,
 };
+use lock_simulator::link::{Quiz, Subject};
 use lock_simulator::sim::{
-    ClientId, Duration, Event, EventKind, FaultList, Params, Policy, Quiz, Scenario, ServiceKind,
-    Setup, Starts, Subject, Trace, limits,
+    ClientId, Duration, Event, EventKind, FaultList, Params, Policy, Scenario, ServiceKind, Setup,
+    Starts, Trace, limits,
 };
 use lock_simulator::tools::compare::{self, Against, other_service};
 use proptest::prelude::*;

@@ -1,7 +1,7 @@
 //! What other pages are given: snippets.
 
+use lock_simulator::link::Subject;
 use lock_simulator::link::{Query, ThemeChoice};
-use lock_simulator::sim::Subject;
 use lock_simulator::tools::embed::{Choices, Form, Freedom, address, file, height, snippet};
 
 const SITE: &str = "https://your.host/locks/";

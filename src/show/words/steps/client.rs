@@ -2,8 +2,8 @@
 
 use super::{StepWriter, in_all};
 use crate::show::words::faults::message_name;
+use crate::show::words::names::value;
 use crate::show::words::names::{capital, clock, grouped, list, rounded, server_name};
-use crate::show::words::verdict::value;
 use crate::sim::{
     ClientId, Direction, Duration, Event, EventKind, GaveUp, LeaseClock, Node, Policy, Ppm,
     ServerId, Time,
@@ -55,19 +55,19 @@ impl StepWriter<'_> {
                     format!("{over} {me} does not look at the clock.")
                 }
             }
-            EventKind::LearnedLoss { heeded: true } if self.judge.holds(me) => {
+            EventKind::LearnedLoss { heeded: true, assumed: true } => {
                 format!(
                     "{me}’s library has heard nothing for too long, and assumes that the lock is lost."
                 )
             }
-            EventKind::LearnedLoss { heeded: false } if self.judge.holds(me) => format!(
+            EventKind::LearnedLoss { heeded: false, assumed: true } => format!(
                 "{me}’s library has heard nothing for too long, and assumes that the lock is lost. {me} does \
                  not ask it."
             ),
-            EventKind::LearnedLoss { heeded: true } => {
+            EventKind::LearnedLoss { heeded: true, .. } => {
                 format!("{me} hears that it has lost the lock.")
             }
-            EventKind::LearnedLoss { heeded: false } => {
+            EventKind::LearnedLoss { heeded: false, .. } => {
                 format!("{me}’s library hears that the lock is lost. {me} does not ask it.")
             }
             // The first such step tells how often it happens in all.
@@ -98,10 +98,14 @@ impl StepWriter<'_> {
                 format!("{me} looks at its lease just before it writes. It is still good.")
             }
             EventKind::Checked { good: false } => return None,
-            EventKind::WriteSent { token, .. } => match token {
-                Some(token) => format!("{me} sends its write, with token {token}."),
-                None => format!("{me} sends its write."),
-            },
+            EventKind::WriteSent { token, .. } => {
+                let with = token.map(|token| format!(", with token {token}")).unwrap_or_default();
+                let blocks = match self.setup.job(me).blocks_on_write {
+                    true => " It blocks until the answer comes, so its renewals stop.",
+                    false => "",
+                };
+                format!("{me} sends its write{with}.{blocks}")
+            }
             EventKind::WriteAnswered { accepted: true } => {
                 format!("{me} hears that its data is saved, and gives the lock back.")
             }
@@ -109,6 +113,9 @@ impl StepWriter<'_> {
                 format!("{me} hears that its write was refused, and stops.")
             }
             EventKind::GaveUp { why } => match why {
+                GaveUp::LeaseOver | GaveUp::Obeyed if self.judge.may_rely(me) => {
+                    format!("{me} takes its lock for lost, and stops without writing.")
+                }
                 GaveUp::LeaseOver => format!(
                     "{me} looks at its lease just before it writes. It is over, so {me} stops."
                 ),
@@ -117,7 +124,7 @@ impl StepWriter<'_> {
                 }
                 GaveUp::InDoubt => format!("{me} takes no chance, and stops without writing."),
                 GaveUp::SessionEnded => {
-                    format!("{me}’s library assumes that its session is lost. {me} stops waiting.")
+                    format!("{me}’s library reports its session as lost. {me} stops waiting.")
                 }
                 GaveUp::Unanswered => {
                     format!(

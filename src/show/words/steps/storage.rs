@@ -1,7 +1,7 @@
 //! Sentences about the storage.
 
 use super::StepWriter;
-use crate::show::words::verdict::value;
+use crate::show::words::names::value;
 use crate::sim::{Event, EventKind, Refusal};
 
 impl StepWriter<'_> {

@@ -1,0 +1,22 @@
+//! How long the limits of a lock take: `cargo bench --bench limits`.
+
+use divan::Bencher;
+use lock_simulator::explore::limits::Report;
+use lock_simulator::link::Query;
+
+fn main() {
+    divan::main();
+}
+
+#[divan::bench(sample_count = 11, args = [
+    "",
+    "work=300",
+    "service=zookeeper&work=300",
+    "service=redis&work=40&lease=60",
+    "service=redis&work=300&renew=on",
+    "service=redlock&work=300&renew=on",
+])]
+fn report(bencher: Bencher, link: &str) {
+    let setup = Query::parse(link).0.setup();
+    bencher.bench(|| Report::of(divan::black_box(&setup)));
+}

@@ -1,0 +1,98 @@
+//! What the reader's lock survives at the worst moment.
+
+use leptos::prelude::*;
+
+use crate::app::background::{Background, Task};
+use crate::app::browser;
+use crate::app::page::{Change, Page};
+use crate::explore::limits::{ASSUMPTIONS, Report, Row};
+use crate::link::Query;
+use crate::show::phrases::seconds;
+use crate::sim::{Renewal, Setup};
+
+/// It takes one step. As a task, it waits until the reader has stopped dragging.
+impl Task for Report {
+    type Wanted = Setup;
+
+    fn begin(setup: &Setup) -> Report {
+        Report::of(setup)
+    }
+
+    fn advance(&mut self, _: u64) -> bool {
+        false
+    }
+
+    fn part(&self) -> f64 {
+        1.0
+    }
+}
+
+/// The main answer, and the limits with the reader's lease and with the shortest one that fits.
+#[component]
+pub fn Limits(page: Page) -> impl IntoView {
+    let setup = Memo::new(move |_| Some(page.query.get().setup()));
+    let work = Background::<Report>::new(setup.into(), browser::is_visible("own"));
+    let first = Report::of(&untrack(|| page.query.get().setup()));
+    let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
+    let is_bad = move || report.with(|report| !report.own.survives(report.freeze));
+    view! {
+        <div class="limits" aria-busy=move || work.is_behind.get().to_string()>
+            <div role="status" id="limits-summary" tabindex="-1">
+                <p class="say-it" class:no=is_bad>{move || report.read().summary().0}</p>
+                <p>{move || report.read().summary().1} " " <a href="#which" data-id="code">"Choose a check, with code"</a></p>
+            </div>
+            {move || table(&report.read())}
+            <p class="row">
+                <span class="small">"Press an answer to watch the run at that limit."</span>
+                <UseLease page report />
+            </p>
+            <p class="small">{ASSUMPTIONS}</p>
+        </div>
+    }
+}
+
+fn table(report: &Report) -> impl IntoView + use<> {
+    let cell = |Row { answer, is_bad, witness, .. }| {
+        let href = witness.map(|run| format!("?{}", Query::from(run).print()));
+        view! { <td class:no=is_bad><a href=href>{answer}</a></td> }
+    };
+    let mut fitting = report.fitting.iter().flat_map(|limits| report.rows(limits));
+    let rows = report.rows(&report.own).map(|own| {
+        view! { <tr><th scope="row">{own.question}</th>{cell(own)}{fitting.next().map(cell)}</tr> }
+    });
+    let shortest = report.lease.length.ok().map(|lease| {
+        let href = format!("?{}", Query::from(report.lease.witness).print());
+        view! { <th scope="col">"shortest that fits: " <a href=href>{seconds(lease)}</a></th> }
+    });
+    view! {
+        <table>
+            <thead><tr><td></td><th scope="col">"your lease: " {seconds(report.own.lease)}</th>{shortest}</tr></thead>
+            <tbody>{rows}</tbody>
+        </table>
+    }
+}
+
+/// Applies the lease that fits, and changes nothing that the button does not name.
+#[component]
+fn UseLease(page: Page, report: Memo<Report>) -> impl IntoView {
+    let lease = move || {
+        report.with(|it| {
+            it.with_renewal.or(it.lease.length.ok().filter(|lease| *lease != it.own.lease))
+        })
+    };
+    let renews = move || report.read().with_renewal.is_some();
+    let apply = move |_| {
+        page.change(Change::Step, |params| {
+            params.lease = lease().unwrap_or(params.lease);
+            params.renew = if renews() { Renewal::On } else { params.renew };
+        });
+        // The button is about to disappear.
+        browser::focus("#limits-summary");
+    };
+    view! {
+        <button class="btn" data-id="use-lease" hidden=move || lease().is_none() on:click=apply>
+            {move || if renews() { "Renew a lease of " } else { "Use a lease of " }}
+            {move || lease().map(seconds)}
+        </button>
+    }
+}

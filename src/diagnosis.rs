@@ -1,0 +1,247 @@
+//! What went wrong in a run, for whom, and why. Everything that is said about how a run ends only
+//! puts this into words.
+//!
+//! Causes are not guessed from the events. They are found by running again without them.
+
+use crate::link::faults::print_fault;
+use crate::link::{Key, Query, schema};
+use crate::sim::{ClientId, EventKind, Fact, Fault, Headline, Outcome, Setup, SpanKind, Trace};
+
+/// About how many events the search for one smallest set of causes may simulate.
+const BUDGET: usize = 300_000;
+
+/// The diagnosis of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Diagnosis {
+    /// How the run ended.
+    pub class: Headline,
+    /// Its harms, the worst first.
+    pub findings: Vec<Finding>,
+}
+
+/// One harm of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Finding {
+    /// What happened.
+    pub harm: Harm,
+    /// To whom, in alphabetical order.
+    pub victims: Vec<ClientId>,
+    /// A smallest set without which the harm disappears. If each of two faults is enough, it has
+    /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
+    pub causes: Vec<Cause>,
+}
+
+/// What can go wrong, the worst first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Harm {
+    /// A write replaced data that its sender had not read. The victims wrote that data.
+    LostUpdate,
+    /// The victims had valid leases at the same time.
+    LeaseOverlap,
+    /// The victims wrote without the lock, and no check stood in the way. It is reported only if no
+    /// update was lost.
+    LateWrite,
+    /// The victims never got the lock, or nobody saved anything.
+    NoProgress,
+}
+
+impl Harm {
+    const ALL: [Harm; 4] =
+        [Harm::LostUpdate, Harm::LeaseOverlap, Harm::LateWrite, Harm::NoProgress];
+
+    /// Whether it happened in a run.
+    pub fn is_in(self, outcome: &Outcome) -> bool {
+        match self {
+            Harm::LostUpdate => outcome.lost_updates > 0,
+            Harm::LeaseOverlap => !outcome.double.is_zero(),
+            Harm::LateWrite => outcome.late_accepted > 0 && !outcome.is_guarded,
+            Harm::NoProgress => outcome.is_stuck(),
+        }
+    }
+
+    fn victims(self, trace: &Trace) -> Vec<ClientId> {
+        let mut victims = match self {
+            Harm::LostUpdate => overwritten(trace),
+            Harm::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
+            Harm::LateWrite => late_writers(trace),
+            Harm::NoProgress => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
+        };
+        victims.sort_unstable();
+        victims.dedup();
+        victims
+    }
+}
+
+/// Something that can be taken out of a run.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Cause {
+    /// A fault.
+    Fault(Fault),
+    /// A key of the link that does not have its default value.
+    Setting(&'static Key),
+}
+
+impl Cause {
+    /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
+    /// the scenario is written as that scenario.
+    pub fn print(&self, setup: &Setup) -> String {
+        let key = match self {
+            Cause::Fault(fault) => return print_fault(fault),
+            Cause::Setting(key) => *key,
+        };
+        let given = Query::from(*setup.params());
+        let is_implied = (key.get)(&given) != (key.get)(&setup.as_custom().into());
+        let key = if is_implied { &schema::SCENARIO } else { key };
+        format!("{}={}", key.name, key.kind.print((key.get)(&given)))
+    }
+}
+
+/// Diagnoses a run.
+pub fn diagnose(trace: &Trace) -> Diagnosis {
+    let class = trace.outcome.headline();
+    let is_reported = |harm: &Harm| {
+        harm.is_in(&trace.outcome) && (*harm != Harm::LateWrite || class != Headline::Corrupted)
+    };
+    let mut findings: Vec<Finding> = Vec::new();
+    for harm in Harm::ALL.into_iter().filter(is_reported) {
+        let causes = causes(trace, harm, &findings);
+        findings.push(Finding { harm, victims: harm.victims(trace), causes });
+    }
+    Diagnosis { class, findings }
+}
+
+impl Diagnosis {
+    /// The causes of all harms, each once. Without all of them, all harms are gone.
+    pub fn causes(&self) -> Vec<Cause> {
+        all_causes(&self.findings)
+    }
+}
+
+fn all_causes(findings: &[Finding]) -> Vec<Cause> {
+    let mut all = Vec::new();
+    for cause in findings.iter().flat_map(|finding| &finding.causes) {
+        if !all.contains(cause) {
+            all.push(*cause);
+        }
+    }
+    all
+}
+
+/// The same run without some faults, and with the defaults of some settings.
+pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
+    let mut query = Query::from(setup.as_custom());
+    let stays = |fault: &&Fault| !causes.contains(&Cause::Fault(**fault));
+    query.params.faults = query.params.faults.iter().filter(stays).collect();
+    for cause in causes {
+        if let Cause::Setting(key) = cause {
+            (key.set)(&mut query, key.default());
+        }
+    }
+    query.setup()
+}
+
+/// All that can be taken out of a run. Where several explanations are equally small, the earlier
+/// one wins: bugs of clients, then faults, then other settings. The last fault comes first, since
+/// those before it are often only the circumstances.
+pub fn suspects(setup: &Setup) -> Vec<Cause> {
+    use schema::*;
+    // These say which run it is. Another value makes another run, and not a mended one.
+    let fixed = [&SERVICE, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
+    let bugs = [&RELEASE, &EXTEND, &RECHECK];
+    let likely = [&JOB, &WORK, &RENEW, &LATENCY, &LEASE];
+    let query = Query::from(setup.as_custom());
+    let others = KEYS
+        .iter()
+        .copied()
+        .filter(|key| ![&fixed[..], &bugs, &likely].iter().any(|keys| keys.contains(key)));
+    let is_changed =
+        |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
+    (bugs.into_iter().filter(is_changed).map(Cause::Setting))
+        .chain(query.params.faults.iter().rev().copied().map(Cause::Fault))
+        .chain(likely.into_iter().chain(others).filter(is_changed).map(Cause::Setting))
+        .collect()
+}
+
+fn causes(trace: &Trace, harm: Harm, worse: &[Finding]) -> Vec<Cause> {
+    let known = all_causes(worse);
+    let run = |causes: &[Cause]| Outcome::of(without(&trace.setup, causes));
+    // One fault can mask another. So the causes have to work together with the known ones too.
+    let cures = |causes: &[Cause]| {
+        !harm.is_in(&run(causes))
+            && (known.is_empty() || {
+                let outcome = run(&[&known, causes].concat());
+                !harm.is_in(&outcome) && worse.iter().all(|finding| !finding.harm.is_in(&outcome))
+            })
+    };
+    let suspects = suspects(&trace.setup);
+    let mut runs_left = suspects.len() + BUDGET / trace.events.len().max(100);
+    let smallest = (1..suspects.len())
+        .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
+    smallest.unwrap_or_else(|| {
+        let mut causes = suspects;
+        while let Some(fewer) = (0..causes.len())
+            .rev()
+            .map(|index| [&causes[..index], &causes[index + 1..]].concat())
+            .find(|fewer| !fewer.is_empty() && cures(fewer))
+        {
+            causes = fewer;
+        }
+        causes
+    })
+}
+
+/// The first set that `cures`, of `chosen` and `size` more suspects.
+fn first_subset(
+    suspects: &[Cause],
+    size: usize,
+    chosen: &[Cause],
+    runs_left: &mut usize,
+    cures: &impl Fn(&[Cause]) -> bool,
+) -> Option<Vec<Cause>> {
+    if *runs_left == 0 {
+        return None;
+    }
+    if size == 0 {
+        *runs_left -= 1;
+        return cures(chosen).then(|| chosen.to_vec());
+    }
+    suspects.iter().enumerate().find_map(|(index, &suspect)| {
+        first_subset(
+            &suspects[index + 1..],
+            size - 1,
+            &[chosen, &[suspect]].concat(),
+            runs_left,
+            cures,
+        )
+    })
+}
+
+/// Who saved something between another write's read and its arrival.
+fn overwritten(trace: &Trace) -> Vec<ClientId> {
+    let (mut saved, mut victims) = (Vec::new(), Vec::new());
+    for event in &trace.events {
+        if let EventKind::WriteAccepted { write, version } = event.kind {
+            victims.extend(
+                saved.iter().filter(|(_, unread)| *unread > write.base).map(|(client, _)| *client),
+            );
+            saved.push((write.client, version));
+        }
+    }
+    victims
+}
+
+fn first_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
+    let mut leases = trace.spans();
+    leases.retain(|span| span.kind == SpanKind::Promise && span.from < span.to);
+    let pair = leases.windows(2).find(|pair| pair[1].from < pair[0].to)?;
+    Some([pair[0].client, pair[1].client])
+}
+
+fn late_writers(trace: &Trace) -> Vec<ClientId> {
+    let proofs = trace.proofs().into_iter().filter(|proof| proof.fact == Fact::LateAccepted);
+    let writer = |event: usize| match trace.events[event].kind {
+        EventKind::WriteAccepted { write, .. } => Some(write.client),
+        _ => None,
+    };
+    proofs.flat_map(|proof| proof.events).filter_map(writer).collect()
+}

@@ -1,0 +1,77 @@
+//! Whether one fault can lose data.
+
+use super::freeze::Onset;
+use super::{A, B, setup, with_fault};
+use crate::sim::{
+    Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, ServerId, Start,
+    Trace, limits,
+};
+
+/// Whether one fault can lose data.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Loss {
+    /// This run loses data without any fault.
+    WithoutFault(Params),
+    /// This run loses data, with a freeze that is no longer than the reader's.
+    ByOwnFreeze(Params),
+    /// This run loses data, with a longer freeze or another fault.
+    ByFault(Params),
+    /// The storage's check rules it out.
+    RuledOut,
+    /// The usual ways do not lose data here, but no check rules it out.
+    NotFound,
+}
+
+impl Loss {
+    /// The run that loses data.
+    pub fn witness(&self) -> Option<Params> {
+        match *self {
+            Loss::WithoutFault(run) | Loss::ByOwnFreeze(run) | Loss::ByFault(run) => Some(run),
+            Loss::RuledOut | Loss::NotFound => None,
+        }
+    }
+}
+
+/// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
+pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
+    if lock.guarantee() == Guarantee::Always {
+        return Loss::RuledOut;
+    }
+    let loses = |run: &Params| Outcome::of(setup(*run)).lost_updates > 0;
+    if loses(&lock) {
+        return Loss::WithoutFault(lock);
+    }
+    let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
+    // No check of the client's own can stop it there.
+    let at_write = Onset { run: lock, start: after(Anchor::Write) };
+    let gap = until_next_read(at_write);
+    let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
+    if let Some(run) = own.into_iter().find(loses) {
+        return Loss::ByOwnFreeze(run);
+    }
+    let freezes = [gap, gap + Duration::from_secs(1)].map(|length| at_write.frozen_for(length));
+    let restart =
+        FaultKind::ServerCrash { server: ServerId::FIRST, down: Some(Duration::from_millis(100)) };
+    // The next client has to ask while the first one still works.
+    let eager = Params { starts: lock.starts.with(B, lock.latency * 2), ..lock };
+    let outages =
+        [FaultKind::Failover, restart].map(|kind| Fault { start: after(Anchor::Acquired), kind });
+    let outages = outages
+        .into_iter()
+        .filter(|fault| lock.has_place_for(fault))
+        .flat_map(|fault| [lock, eager].map(|run| with_fault(run, fault)));
+    freezes.into_iter().chain(outages).find(loses).map_or(Loss::NotFound, Loss::ByFault)
+}
+
+/// The freeze after which the write arrives just after the next holder's read. Then a fencing token
+/// on writes alone does not help either.
+fn until_next_read(onset: Onset) -> Duration {
+    let trace = Trace::of(setup(onset.frozen_for(*limits::PAUSE.end())));
+    let first = |client, is: fn(EventKind) -> bool| {
+        trace.events.iter().find(|it| it.client() == Some(client) && is(it.kind)).map(|it| it.at)
+    };
+    let froze = first(A, |kind| matches!(kind, EventKind::Paused { .. }));
+    let read = first(B, |kind| matches!(kind, EventKind::Read { .. }));
+    let length = froze.zip(read).map(|(froze, read)| read.since(froze)).unwrap_or_default();
+    length.saturating_sub(onset.run.latency) + Duration::from_millis(1)
+}

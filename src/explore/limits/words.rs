@@ -1,0 +1,95 @@
+//! The limits in words, for the page and the command line.
+
+use super::{Limits, Loss, Report};
+use crate::show::phrases::seconds;
+use crate::sim::{Duration, Params};
+
+/// What all limits assume.
+pub const ASSUMPTIONS: &str = "There are two clients and one fault, at its worst moment. The holder \
+    got the lock without waiting; after a wait in a queue, up to a third of its lease can be used up. \
+    With jitter, every message is as slow as it can be. There is no safety margin: add your own.";
+
+/// One answer in the table of limits.
+pub struct Row {
+    /// What is asked.
+    pub question: &'static str,
+    /// The answer. A length is rounded to its safe side.
+    pub answer: String,
+    /// Whether it is bad news.
+    pub is_bad: bool,
+    /// The run that shows it.
+    pub witness: Option<Params>,
+}
+
+impl Report {
+    /// The main answer, and what follows from it.
+    pub fn summary(&self) -> (String, String) {
+        let freeze = format!("A freeze of {}\u{a0}s", self.freeze);
+        let title = match self.own.loss {
+            Loss::WithoutFault(_) => "You lose data even without a freeze.".into(),
+            _ if self.own.freeze.length.is_err() => {
+                "You can lose the lock even without a freeze.".into()
+            }
+            Loss::ByOwnFreeze(_) => format!("{freeze} can lose your data."),
+            _ if self.freeze.is_zero() => "Without a freeze, you keep the lock.".into(),
+            _ if self.own.survives(self.freeze) => format!("{freeze} never costs you the lock."),
+            _ => format!("{freeze} can cost you the lock."),
+        };
+        let data = match self.own.loss {
+            Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
+                "No lease rules that out. The right check at the storage does."
+            }
+            Loss::ByFault(_) => {
+                "A fault can still lose data. The right check at the storage prevents that."
+            }
+            Loss::RuledOut => "Your storage’s check rules out lost data.",
+            Loss::NotFound => "Your storage does not rule out lost data.",
+        };
+        let lease = match (&self.fitting, self.with_renewal) {
+            (Some(_), _) => String::new(),
+            (None, renewed) => {
+                let longest = seconds(self.lease.witness.profile().granted_lease);
+                let renewed =
+                    renewed.map(|lease| format!(" If you renew it, {} is enough.", seconds(lease)));
+                format!(" No lease of up to {longest} fits.{}", renewed.unwrap_or_default())
+            }
+        };
+        (title, format!("{data}{lease}"))
+    }
+
+    /// The answers for one lease.
+    pub fn rows(&self, limits: &Limits) -> [Row; 3] {
+        let survives = limits.survives(self.freeze);
+        let rounded_down = |length: Duration| {
+            let tenths = Duration::from_millis(length.as_millis() / 100 * 100);
+            // Rounding must not make it look too short for the reader's freeze.
+            format!("{}\u{a0}s", if survives { tenths.max(self.freeze) } else { tenths })
+        };
+        let rounded_up = |length: Duration| seconds(length.round_up(Duration::from_millis(100)));
+        let loss = match limits.loss {
+            Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) | Loss::ByFault(_) => "Yes",
+            Loss::RuledOut => "No",
+            Loss::NotFound => "Maybe",
+        };
+        [
+            Row {
+                question: "Keeps the lock through any freeze of up to",
+                answer: limits.freeze.length.map_or("none".into(), rounded_down),
+                is_bad: !survives,
+                witness: Some(limits.freeze.witness),
+            },
+            Row {
+                question: "After a crash, the next client has the lock within",
+                answer: limits.takeover.length.map_or("never".into(), rounded_up),
+                is_bad: limits.takeover.length.is_err(),
+                witness: Some(limits.takeover.witness),
+            },
+            Row {
+                question: "Can one fault lose data?",
+                answer: loss.into(),
+                is_bad: limits.loss.witness().is_some(),
+                witness: limits.loss.witness(),
+            },
+        ]
+    }
+}

@@ -1,0 +1,146 @@
+//! The causes of a diagnosis in words.
+
+use crate::diagnosis::{Cause, without};
+use crate::link::{Key, schema};
+use crate::show::phrases::{number, seconds};
+use crate::show::run::Run;
+use crate::show::words::{grouped, list, message_name, server_name, service_name, way_name};
+use crate::sim::{
+    ClientId, ClockSetting, Ended, EventKind, Extension, FaultKind, JobOfA, Renewal, Trace,
+};
+
+/// Some causes as one clause in the past tense.
+pub fn clauses(run: &Run, causes: &[Cause]) -> String {
+    let clause = |cause: &Cause| match cause {
+        Cause::Fault(it) => fault(run, it.kind),
+        Cause::Setting(key) => {
+            setting(run, key).unwrap_or_else(|| format!("the run had {}", cause.print(run.setup())))
+        }
+    };
+    // Such a fault strikes only once the other causes are gone.
+    let is_masked = |cause: &&Cause| {
+        matches!(cause, Cause::Fault(_))
+            && causes.len() > 1
+            && Trace::of(without(run.setup(), &[**cause])).events == run.trace.events
+    };
+    let (masked, struck): (Vec<&Cause>, Vec<&Cause>) = causes.iter().rev().partition(is_masked);
+    let list = |causes: &[&Cause], say: &dyn Fn(&Cause) -> String| {
+        list(&causes.iter().map(|it| say(it)).collect::<Vec<String>>())
+    };
+    if masked.is_empty() || struck.is_empty() {
+        return list(&[masked, struck].concat(), &clause);
+    }
+    format!(
+        "{} (or else {} would have done it)",
+        list(&struck, &clause),
+        list(&masked, &|it| it.print(run.setup()))
+    )
+}
+
+fn fault(run: &Run, kind: FaultKind) -> String {
+    let (setup, params) = (run.setup(), run.setup().params());
+    let service = service_name(params.service);
+    let is_slewed = params.clock == ClockSetting::Slew;
+    match kind {
+        FaultKind::Pause { client, length } => format!("{client} froze for {}", seconds(length)),
+        FaultKind::Crash { client } => format!("{client} crashed"),
+        FaultKind::Delay { client, way, by } => {
+            let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.strays);
+            let message = match delayed.find(|it| (it.way, it.by) == (way, by)) {
+                Some(delayed) => message_name(client, way, delayed.topic, setup),
+                None => way_name(client, way, setup),
+            };
+            match by {
+                Some(by) => format!("{message} was {} late", seconds(by)),
+                None => format!("{message} never arrived"),
+            }
+        }
+        FaultKind::Cut { client, server, length } => {
+            let end = server.map_or(service.into(), |server| server_name(server, setup));
+            let length = length.map(|it| format!(" for {}", seconds(it))).unwrap_or_default();
+            format!("{client} was cut off from {end}{length}")
+        }
+        FaultKind::Jump { server, .. } if is_slewed => {
+            let rate = grouped(params.slew.get().into());
+            format!("the clock of {} ran {rate} ppm too fast", server_name(server, setup))
+        }
+        FaultKind::Jump { server, .. } => {
+            format!("the clock of {} jumped", server_name(server, setup))
+        }
+        FaultKind::SetClock { client, .. } => format!("{client}’s clock was wrong"),
+        FaultKind::ServerCrash { server, down: Some(_) } => {
+            format!("{} forgot its keys", server_name(server, setup))
+        }
+        FaultKind::ServerCrash { server, down: None } => {
+            format!("{} went down", server_name(server, setup))
+        }
+        FaultKind::Failover => {
+            match run.turns.iter().find(|turn| turn.why == Some(Ended::Forgotten)) {
+                Some(turn) => format!("{service} failed over and forgot {}’s lock", turn.client),
+                None => format!("{service} failed over"),
+            }
+        }
+        FaultKind::Split { client, .. } => {
+            format!("{service} failed over while {client} stayed with the old server")
+        }
+    }
+}
+
+/// `None` if the key has no words of its own, or if the events do not bear them out.
+fn setting(run: &Run, key: &Key) -> Option<String> {
+    let params = run.setup().as_custom();
+    Some(match key.name {
+        "job" if params.job == JobOfA::Checks => "A checked its lease".into(),
+        "job" => format!("A’s work took {}", seconds(params.pause)),
+        "work" => format!("the work took {}", seconds(params.work)),
+        "lease" => format!("the lease was {}", seconds(run.setup().granted_lease())),
+        "latency" => format!("each message took {}", seconds(params.latency)),
+        "jitter" => format!("messages took up to {} longer", seconds(params.jitter)),
+        "clients" => format!("{} clients wanted the lock", number(params.clients.into())),
+        "renew" if params.renew == Renewal::Off => "renewal was off".into(),
+        "renew" if params.renew == Renewal::Work => "renewals stopped at the write".into(),
+        "recheck" => "a waiter did not check that its own key was still there".into(),
+        "release" => run.turns.iter().enumerate().find_map(|(index, turn)| {
+            let Ended::Deleted { by } = turn.why? else { return None };
+            let next = run.turns.get(index + 1).map(|next| format!(", and let {} in", next.client));
+            Some(format!("{by} deleted {}’s key{}", turn.client, next.unwrap_or_default()))
+        })?,
+        "extend" => careless_renewal(run)?,
+        _ => return None,
+    })
+}
+
+/// How a client renewed a key that was not its own any more, if one did.
+pub fn careless_renewal(run: &Run) -> Option<String> {
+    run.trace.events.iter().find_map(|event| match event.kind {
+        EventKind::Prolonged { client, by } => {
+            Some(format!("{by} renewed {client}’s key as its own"))
+        }
+        EventKind::Granted { client, .. } => {
+            let attempt = run.client_at(client, event.at);
+            let is_revived =
+                attempt.lost.is_some_and(|lost| lost < event.at) && event.at < attempt.done;
+            let params = run.setup().params();
+            (is_revived && params.extend == Extension::Naive && (schema::EXTEND.matters)(params))
+                .then(|| format!("{client} set its expired key again"))
+        }
+        _ => None,
+    })
+}
+
+/// Whether a cause is about a length of time, which readers compare with the lease.
+pub fn takes_time(cause: &Cause) -> bool {
+    match cause {
+        Cause::Fault(fault) => fault.kind.has_variable_length() || subject(cause).is_some(),
+        Cause::Setting(key) => [&schema::JOB, &schema::WORK, &schema::LATENCY].contains(key),
+    }
+}
+
+/// The client that is the subject of a cause's clause.
+pub fn subject(cause: &Cause) -> Option<ClientId> {
+    let Cause::Fault(fault) = cause else { return None };
+    match fault.kind {
+        FaultKind::Pause { client, .. } | FaultKind::Cut { client, .. } => Some(client),
+        _ => None,
+    }
+}

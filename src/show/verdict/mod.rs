@@ -1,0 +1,159 @@
+//! The diagnosis of a run in words.
+
+mod causes;
+mod harmless;
+
+use super::phrases::{number, owners, seconds};
+use super::run::Run;
+use super::words::{capital, clients, service_name};
+use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
+use crate::link::schema;
+use crate::sim::{ClientId, Headline, Policy};
+use causes::{careless_renewal, clauses, subject, takes_time};
+
+/// The end of a run in a few sentences.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Verdict {
+    /// What became of the data.
+    pub title: String,
+    /// Why. It names every cause.
+    pub reason: String,
+    /// The causes as a link writes them.
+    pub causes: Vec<String>,
+    /// Whether data is lost.
+    pub is_bad: bool,
+}
+
+/// Diagnoses a run, and puts that into words.
+pub fn verdict(run: &Run) -> Verdict {
+    let diagnosis = diagnose(&run.trace);
+    let Diagnosis { class, findings } = &diagnosis;
+    let main = match class {
+        Headline::Corrupted | Headline::AtRisk => findings.first(),
+        Headline::Stuck => findings.last(),
+        Headline::Protected | Headline::Safe => None,
+    };
+    let (title, mut reason) = match main {
+        Some(finding) => (title(run, finding), reason(run, finding)),
+        None if *class == Headline::Protected || !run.refused.is_empty() => {
+            harmless::protected(run)
+        }
+        None => harmless::safe(run),
+    };
+    for other in findings.iter().filter(|finding| Some(*finding) != main) {
+        if main.is_none_or(|main| main.causes != other.causes) {
+            let what = self::title(run, other);
+            reason += &format!(" {}: {}.", what.trim_end_matches('.'), clauses(run, &other.causes));
+        } else if other.harm != Harm::LateWrite {
+            reason += &format!(" {}", self::title(run, other));
+        }
+    }
+    let causes = diagnosis.causes().iter().map(|cause| cause.print(run.setup())).collect();
+    Verdict { title, reason, causes, is_bad: *class == Headline::Corrupted }
+}
+
+fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
+    let who = clients(victims);
+    match harm {
+        Harm::LostUpdate => format!("{} is lost.", data_of(victims)),
+        Harm::LeaseOverlap => format!("{who} had the lock at once."),
+        Harm::LateWrite if run.trace.outcome.double.is_zero() => "Nothing is lost, by luck.".into(),
+        Harm::LateWrite => format!("{who} wrote late."),
+        Harm::NoProgress if victims.is_empty() => "Nothing is saved.".into(),
+        Harm::NoProgress => {
+            let had_it = run.tries().any(|it| victims.contains(&it.id) && it.got.is_some());
+            let verb = if victims.len() > 1 { "get" } else { "gets" };
+            format!("{who} never {verb} the lock{}.", if had_it { " again" } else { "" })
+        }
+    }
+}
+
+/// "A’s data", at the beginning of a sentence.
+fn data_of(clients: &[ClientId]) -> String {
+    match clients.len() {
+        0..=2 => format!("{} data", owners(clients)),
+        many => format!("The data of {} clients", number(many)),
+    }
+}
+
+fn reason(run: &Run, Finding { harm, victims, causes }: &Finding) -> String {
+    let mut why = clauses(run, causes);
+    // etcd keeps its small letter.
+    if !why.starts_with(service_name(run.setup().params().service)) {
+        why = capital(&why);
+    }
+    let has_lapsed = run.tries().any(|client| client.lease_over.is_some());
+    if !why.ends_with(')')
+        && causes.iter().all(takes_time)
+        && (has_lapsed || *harm == Harm::NoProgress)
+    {
+        why += &format!(" on a lease of {}", seconds(run.setup().granted_lease()));
+    }
+    match harm {
+        Harm::LostUpdate => loss(run, causes, why),
+        Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
+        Harm::LateWrite => {
+            let late = run.first_late_save();
+            let luck = match run
+                .held_back
+                .iter()
+                .any(|span| late.is_some_and(|it| span.contains(it.at)))
+            {
+                true => {
+                    format!("{} had let nobody else in", service_name(run.setup().params().service))
+                }
+                false => "on the newest data".into(),
+            };
+            format!("{why}. {} wrote late, but {luck}.", clients(victims))
+        }
+        Harm::NoProgress => match run.trace.outcome.dropped.first() {
+            Some(client) => format!("{why}. {client} lost its place in the queue."),
+            None => why + ".",
+        },
+    }
+}
+
+/// The causes of a loss, and how the last loss came about.
+fn loss(run: &Run, causes: &[Cause], why: String) -> String {
+    let Some(loss) = run.loss() else {
+        return why + ".";
+    };
+    let (writer, params) = (loss.write.client, run.setup().params());
+    let replaced = run.saved.iter().rfind(|saved| saved.event < loss.event).unwrap_or(loss).write;
+    if let (Policy::Fencing, Some(old), Some(new)) =
+        (params.storage, replaced.token, loss.write.token)
+    {
+        let victim = replaced.client;
+        return match old == new {
+            true => format!("{why}. {victim} and {writer} got the same token, {new}."),
+            false => format!(
+                "{why}. The storage had not seen {new} yet, so it took {victim}’s {old}. Then {writer} wrote over it."
+            ),
+        };
+    }
+    let first = run.turns.first();
+    let redlock = run.servers().map(|all| match first.filter(|turn| turn.servers < all) {
+        Some(turn) => format!(
+            " {} had only {} of {} servers.",
+            turn.client,
+            number(turn.servers),
+            number(all)
+        ),
+        None => {
+            let majority = number(run.setup().majority().into());
+            format!(
+                " Redlock is {} Redis servers; {majority} are enough for the lock.",
+                number(all)
+            )
+        }
+    });
+    let renewal =
+        careless_renewal(run).filter(|_| !causes.contains(&Cause::Setting(&schema::EXTEND)));
+    let more = redlock.or(renewal.map(|it| format!(" {it}."))).unwrap_or_default();
+    let saved = if run.saved.last() == Some(loss) { "saved last" } else { "saved over it" };
+    match causes {
+        _ if run.double.is_some() => format!("{why}.{more}"),
+        [only] if subject(only) == Some(writer) => format!("{why}, and {saved}.{more}"),
+        _ => format!("{why}. {writer} {saved}.{more}"),
+    }
+}

@@ -1,0 +1,85 @@
+//! Tests of `src/diagnosis.rs`.
+
+use lock_simulator::diagnosis::{Harm, diagnose, suspects, without};
+use lock_simulator::sim::{EventKind, Headline, Outcome, ServiceKind, Trace};
+
+use crate::support::{any_setups, link, linked, sample};
+
+fn causes(link: &str) -> Vec<String> {
+    let trace = linked(link);
+    diagnose(&trace).causes().iter().map(|cause| cause.print(&trace.setup)).collect()
+}
+
+#[test]
+fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes() {
+    for Trace { setup, events, outcome, .. } in sample(any_setups()).take(1_000).map(Trace::of) {
+        let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
+        let died = |client| {
+            events.iter().any(|it| it.client() == Some(client) && it.kind == EventKind::Crashed)
+        };
+        if setup.clients().any(|client| !got(client) && !died(client)) || outcome.accepted == 0 {
+            assert!(outcome.headline() <= Headline::Stuck, "{}", link(&setup));
+        }
+    }
+}
+
+#[test]
+fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
+    for setup in sample(any_setups()).take(3_000) {
+        let (diagnosis, link) = (diagnose(&Trace::of(setup)), link(&setup));
+        let stays = |harm: Harm, causes: &[_]| harm.is_in(&Outcome::of(without(&setup, causes)));
+        for finding in &diagnosis.findings {
+            assert!(!stays(finding.harm, &finding.causes), "{link}");
+            assert!(!stays(finding.harm, &diagnosis.causes()), "{link}");
+            assert!(finding.harm == Harm::NoProgress || !finding.victims.is_empty(), "{link}");
+        }
+        let Some(worst) = diagnosis.findings.first() else {
+            assert!(diagnosis.class >= Headline::Protected, "{link}");
+            continue;
+        };
+        for index in 0..worst.causes.len() {
+            let fewer = [&worst.causes[..index], &worst.causes[index + 1..]].concat();
+            assert!(stays(worst.harm, &fewer), "{link}");
+        }
+        if worst.causes.len() > 1 {
+            assert!(suspects(&setup).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
+        }
+    }
+}
+
+#[test]
+fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
+    for setup in sample(any_setups()).take(10_000) {
+        let outcome = Outcome::of(setup);
+        assert!(!outcome.is_guarded || outcome.headline() >= Headline::Stuck, "{}", link(&setup));
+    }
+}
+
+#[test]
+fn two_faults_that_are_each_enough_are_both_named() {
+    let link = "service=redis&scenario=custom&faults=pause:A:work:8,delay:A-storage:write:8";
+    assert_eq!(causes(link), ["delay:A-storage:write:8", "pause:A:work:8"]);
+}
+
+#[test]
+fn a_harmless_freeze_is_not_blamed_for_what_a_partition_did() {
+    let link =
+        "service=redis&renew=on&work=8&scenario=custom&faults=pause:A:1:0.1,cut:A-service:1.5:20";
+    assert_eq!(causes(link), ["cut:A-service:1.5:20"]);
+}
+
+#[test]
+fn each_harm_has_causes_of_its_own() {
+    let link = "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal";
+    assert_eq!(causes(link), ["work=12", "release=naive"]);
+    assert_eq!(causes("service=redis&scenario=overrun"), ["scenario=overrun"]);
+}
+
+#[test]
+fn without_all_suspects_every_usual_run_is_safe() {
+    for &service in ServiceKind::ALL {
+        let setup =
+            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).setup;
+        assert_eq!(Outcome::of(without(&setup, &suspects(&setup))).headline(), Headline::Safe);
+    }
+}

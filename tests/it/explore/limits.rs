@@ -1,0 +1,149 @@
+//! The limits hold at every moment, and agree with each other and with the search.
+
+use lock_simulator::explore::limits::{Loss, NoLimit, Report};
+use lock_simulator::explore::search::{Bounds, Search};
+use lock_simulator::sim::{
+    Duration, Ended, EventKind, Fault, FaultKind, Params, Setup, Start, Starts, Time, Trace,
+};
+use proptest::prelude::any;
+
+use crate::support::{
+    A, B, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
+};
+
+fn report(link: &str) -> Report {
+    Report::of(&linked(link).setup)
+}
+
+/// The answers for the reader's lease.
+fn answers(link: &str) -> [String; 3] {
+    let report = report(link);
+    report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
+}
+
+fn costs_the_lock(trace: &Trace) -> bool {
+    trace.events.iter().any(|event| match event.kind {
+        EventKind::Ended { client, why } => client == A && why != Ended::Released,
+        EventKind::GaveUp { .. } | EventKind::LearnedLoss { .. } | EventKind::Refused { .. } => {
+            event.client() == Some(A)
+        }
+        _ => false,
+    })
+}
+
+/// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
+fn with_fault(
+    setup: &Setup,
+    lease: Duration,
+    kind: FaultKind,
+) -> impl Iterator<Item = (Time, Trace)> {
+    let lock = Params { lease, clients: 2, ..setup.as_custom() };
+    let message = lock.latency + lock.jitter;
+    let busy = setup.job(A).work + message * 6;
+    sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(25).map(
+        move |(seed, offset, into)| {
+            let at = Time::from_micros(into + 1) + millis(offset);
+            let starts =
+                Starts::default().with(A, millis(offset)).with(B, millis(offset + 1) + lock.jitter);
+            let faults = [Fault { start: Start::At(at), kind }].iter().collect();
+            (at, run(Params { seed, starts, faults, ..lock }))
+        },
+    )
+}
+
+#[test]
+fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
+    for (link, lease) in [
+        ("", 9),
+        ("service=redis&pause=12&work=40&lease=60", 53),
+        ("work=40&pause=12&lease=10", 19),
+    ] {
+        assert_eq!(report(link).lease.length, Ok(seconds(lease)), "{link}");
+    }
+}
+
+#[test]
+fn a_freeze_can_begin_just_before_a_renewal() {
+    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "10.6 s", "Yes"]);
+    assert_eq!(answers("service=redis&work=40&lease=30&renew=on")[0], "20 s");
+}
+
+#[test]
+fn only_a_check_that_rules_a_loss_out_gets_a_no() {
+    for link in [
+        "storage=fencing&work=40&pause=12&lease=10",
+        "scenario=crash",
+        "service=redis&token=incr&storage=fencing&mark=on",
+    ] {
+        assert_eq!(answers(link)[2], "Yes", "{link}");
+    }
+    assert_eq!(answers("service=redlock&storage=value")[2], "No");
+}
+
+#[test]
+fn where_no_lease_fits_renewal_is_offered() {
+    let report = report("service=redis&scenario=overrun&lease=60&pause=300&storage=conditional");
+    assert_eq!(report.lease.length, Err(NoLimit::Impossible));
+    assert!(report.summary().1.contains("No lease of up to 120\u{a0}s fits. If you renew it"));
+}
+
+#[test]
+fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
+    for setup in sample(any_setups()).take(400) {
+        let report = Report::of(&setup);
+        let own = report.own.freeze.length.map(|longest| (setup.params().lease, longest));
+        let advised = report.lease.length.map(|lease| (lease, report.freeze));
+        for (lease, length) in own.into_iter().chain(advised) {
+            for (_, trace) in with_fault(&setup, lease, FaultKind::Pause { client: A, length }) {
+                assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+            }
+        }
+    }
+}
+
+#[test]
+fn no_wait_after_a_crash_is_longer_than_its_limit() {
+    for setup in sample(any_setups()).take(400) {
+        let limits = Report::of(&setup).own;
+        let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
+        for (at, trace) in with_fault(&setup, setup.params().lease, FaultKind::Crash { client: A })
+        {
+            assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
+        }
+    }
+}
+
+#[test]
+fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
+    for setup in sample(any_setups()).take(600) {
+        let (Report { freeze, own, lease, fitting, .. }, link) = (Report::of(&setup), link(&setup));
+        assert!(fitting.is_none_or(|limits| limits.survives(freeze)), "{link}");
+        match own.survives(freeze) {
+            true => {
+                assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
+            }
+            false => assert!(lease.length.ok().is_none_or(|it| it > own.lease), "{link}"),
+        }
+        assert!(own.loss.witness().is_none_or(|it| run(it).outcome.lost_updates > 0), "{link}");
+        assert!(
+            !(own.survives(freeze)
+                && matches!(own.loss, Loss::ByOwnFreeze(_) | Loss::WithoutFault(_))),
+            "{link}"
+        );
+        let witness = own.freeze.witness;
+        if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
+            assert!(!costs_the_lock(&run(witness)), "{link}");
+            let faults =
+                [Fault { kind: fault.kind.lasting(length + millis(1)), ..*fault }].iter().collect();
+            let has_margin = !setup.params().jitter.is_zero();
+            assert!(has_margin || costs_the_lock(&run(Params { faults, ..witness })), "{link}");
+        }
+    }
+}
+
+#[test]
+fn the_search_finds_no_loss_that_the_limits_rule_out() {
+    for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
+        assert_eq!(Search::new(&setup, Bounds::default()).finish().query(), None);
+    }
+}
