@@ -6,9 +6,8 @@ use super::browser;
 use super::live::Live;
 use super::page::Page;
 use super::share::copy;
-use crate::explore::planner;
-use crate::link::{Ask, Query};
-use crate::tools::choose::{Harm, Have, System, Target, choose};
+use crate::link::Query;
+use crate::tools::choose::{Harm, Have, Syntax, System, Target, choose, highlight};
 
 /// Three choices, and what we recommend then. The lock service is that of the run above, until a
 /// reader chooses another.
@@ -28,23 +27,26 @@ pub fn Choose(page: Page) -> impl IntoView {
             .and_then(|it| Target::from_word(&it))
             .unwrap_or(usual.target),
     });
-    let advice = Memo::new(move |_| choose(system.get()));
+    let lease = Memo::new(move |_| page.query.with(|query| query.params.lease));
+    let advice = Memo::new(move |_| choose(system.get(), lease.get()));
     Effect::watch(
         move || service.get(),
         move |&service, _, _| {
-            let is_shown = advice.get_untracked().run.service == service;
+            let is_shown = advice.get_untracked().run.is_some_and(|run| run.service == service);
             if let Some(have) = Have::of(service).filter(|_| !is_shown) {
                 system.update(|system| system.have = have);
             }
         },
         false,
     );
-    let run = Signal::derive(move || Query { params: advice.get().run, ..Query::default() });
-    let lease = move || {
-        let mut query: Query = run.get();
-        query.params.work = page.query.with(|query| query.params.work);
-        query.view.ask = Ask::about(&planner::Question::default());
-        ["?", &query.print()].concat()
+    let has_no_lock = move || advice.read().run.is_none();
+    let run = Signal::derive(move || Query {
+        params: advice.read().run.unwrap_or_default(),
+        ..Query::default()
+    });
+    let question = move || {
+        let query = advice.read().lease_question(&page.query.read().params)?;
+        Some(["?", &query.print()].concat())
     };
     let says = RwSignal::new(String::new());
     let harm = Harm::ALL.iter().map(|it| (it.word(), it.says())).collect::<Words>();
@@ -71,25 +73,17 @@ pub fn Choose(page: Page) -> impl IntoView {
         <p class="say-it" aria-live="polite">{move || advice.get().says}</p>
         <p>
             {move || advice.get().why} " "
-            <a href=lease hidden=move || system.get().needs_no_lock()>"How long should its lease be?"</a>
+            <a href=question hidden=has_no_lock>"How long should its lease be?"</a>
         </p>
-        <div class="halves">
-            <figure class="live"><Live run /></figure>
+        <div class:halves=move || !has_no_lock()>
+            <Show when=move || !has_no_lock()><figure class="live"><Live run /></figure></Show>
             <div>
-                {move || advice.get().code.iter().map(|code| view! { <Code code says /> }).collect_view()}
+                <div class="snippet">
+                    <pre class="code" tabindex="0">{move || highlighted(&advice.read().code)}</pre>
+                    <button class="txt line" on:click=move |_| copy(advice.get_untracked().code, says)>"Copy"</button>
+                </div>
                 <p class="small">{move || advice.get().note} " " <span role="status">{says}</span></p>
             </div>
-        </div>
-    }
-}
-
-/// Some code, with a button that copies it.
-#[component]
-fn Code(code: &'static str, says: RwSignal<String>) -> impl IntoView {
-    view! {
-        <div class="snippet">
-            <pre class="code" tabindex="0">{highlighted(code)}</pre>
-            <button class="txt line" on:click=move |_| copy(code.into(), says)>"Copy"</button>
         </div>
     }
 }
@@ -116,11 +110,9 @@ fn Pick(
     }
 }
 
-/// Code in which comments stand back.
-fn highlighted(code: &'static str) -> impl IntoView + use<> {
-    let line = |line: &'static str| {
-        let is_comment = ["--", "#", "//"].iter().any(|mark| line.trim_start().starts_with(mark));
-        view! { <span class:comment=is_comment>{line}</span> }
-    };
-    code.split_inclusive('\n').map(line).collect_view()
+fn highlighted(code: &str) -> impl IntoView + use<> {
+    let spans = highlight(code).into_iter();
+    spans
+        .map(|(syntax, text)| view! { <span class=syntax.map(Syntax::word)>{text}</span> })
+        .collect_view()
 }

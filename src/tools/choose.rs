@@ -1,15 +1,17 @@
 //! Which lock, and which check? A recommendation for a reader's own system, with the lines of code
 //! that make the storage check.
 
+use crate::link::{Ask, Query};
+use crate::show::phrases::seconds;
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Params, Policy, ServiceKind};
 
 choices! {
     /// What happens if two clients work at once.
     Harm {
-        /// Data gets damaged.
+        /// Data or payments go wrong.
         Data = "data",
-        /// It costs time or money, and no more.
+        /// Harmless work is repeated.
         Time = "time",
     }
 }
@@ -48,8 +50,8 @@ impl Harm {
     /// What happens, at the end of a sentence.
     pub fn says(self) -> &'static str {
         match self {
-            Harm::Data => "data gets damaged",
-            Harm::Time => "it only costs time or money",
+            Harm::Data => "data or payments go wrong",
+            Harm::Time => "harmless work is repeated",
         }
     }
 }
@@ -76,11 +78,12 @@ impl Have {
     }
 
     /// The lock service that a run shows for it.
-    fn service(self) -> ServiceKind {
+    fn service(self) -> Option<ServiceKind> {
         match self {
-            Have::Etcd | Have::None => ServiceKind::Etcd,
-            Have::ZooKeeper => ServiceKind::ZooKeeper,
-            Have::Redis => ServiceKind::Redis,
+            Have::Etcd => Some(ServiceKind::Etcd),
+            Have::ZooKeeper => Some(ServiceKind::ZooKeeper),
+            Have::Redis => Some(ServiceKind::Redis),
+            Have::None => None,
         }
     }
 }
@@ -115,14 +118,6 @@ impl Default for System {
     }
 }
 
-impl System {
-    /// Whether our recommendation does without a lock.
-    pub fn needs_no_lock(self) -> bool {
-        let has_versions = matches!(self.target, Target::Sql | Target::Dynamo | Target::S3);
-        self.harm == Harm::Data && self.have == Have::None && has_versions
-    }
-}
-
 /// What we recommend for a system.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Advice {
@@ -130,221 +125,224 @@ pub struct Advice {
     pub says: String,
     /// Why.
     pub why: &'static str,
-    /// A run that shows it.
-    pub run: Params,
-    /// The code to copy: one piece, or several in different languages.
-    pub code: &'static [&'static str],
+    /// A run that shows it. Every run has a lock, so advice without a lock has no run.
+    pub run: Option<Params>,
+    /// A whole source file to copy.
+    pub code: String,
     /// What else to know about the code.
     pub note: String,
 }
 
-/// Recommends a lock and a check.
-pub fn choose(system: System) -> Advice {
+impl Advice {
+    /// The link that asks how long the lease of this lock should be, with the reader's own numbers.
+    pub fn lease_question(&self, reader: &Params) -> Option<Query> {
+        let Params { lease, work, pause, .. } = *reader;
+        let mut query =
+            Query { params: Params { lease, work, pause, ..self.run? }, ..Query::default() };
+        query.view.ask = Ask::parse("lease");
+        Some(query)
+    }
+}
+
+/// Recommends a lock and a check. The code has the reader's lease, rounded up to its library's unit.
+pub fn choose(system: System, lease: Duration) -> Advice {
+    let Recipe { lock, check, libraries, template } = recipe(system);
+    let unit = if template.contains("LEASE_SECONDS") { 1000 } else { 1 };
+    let lease = lease.round_up(Duration::from_millis(unit));
+    let code = template
+        .replace("LEASE_SECONDS", &lease.to_string())
+        .replace("LEASE_MILLIS", &lease.as_millis().to_string());
+    let run = lock.service().map(|service| example(service, check, lease));
+    let (says, why, caveat) = explain(system, lock);
+    let granted = run.map_or(lease, |run| run.profile().granted_lease);
+    let about_lock = match lock {
+        Have::Redis => " If Redis is down, the code works without the lock.".into(),
+        Have::ZooKeeper if granted < lease => format!(
+            " By default, ZooKeeper cuts your lease to {}. Set maxSessionTimeout={} on its servers.",
+            seconds(granted),
+            lease.as_millis()
+        ),
+        Have::Etcd | Have::ZooKeeper if granted > lease => {
+            format!(" By default, {} raises your lease to {}.", lock.says(), seconds(granted))
+        }
+        Have::Etcd | Have::ZooKeeper | Have::None => String::new(),
+    };
+    Advice { says, why, run, code, note: format!("In {libraries}.{about_lock} {caveat}") }
+}
+
+/// Some code, with the lock that it takes and the check that it asks of the storage.
+struct Recipe {
+    lock: Have,
+    check: Policy,
+    libraries: &'static str,
+    template: String,
+}
+
+fn recipe(System { harm, have, target }: System) -> Recipe {
+    macro_rules! recipe {
+        ($lock:ident, $check:ident, $libraries:literal, $($file:literal),+) => {
+            Recipe {
+                lock: Have::$lock,
+                check: Policy::$check,
+                libraries: $libraries,
+                template: [$(include_str!(concat!("snippets/", $file))),+].join("\n"),
+            }
+        };
+    }
+    match (harm, have, target) {
+        (Harm::Time, Have::Etcd, _) => recipe!(Etcd, Any, "Go", "etcd-try.go"),
+        (Harm::Time, Have::ZooKeeper, _) => {
+            recipe!(ZooKeeper, Any, "Java, with Curator", "zookeeper-try.java")
+        }
+        (Harm::Time, Have::Redis | Have::None, _) => {
+            recipe!(Redis, Any, "Python", "redis-lock.py", "redis-try.py")
+        }
+        (Harm::Data, _, Target::Other) => recipe!(None, Any, "Python", "idempotent.py"),
+        (Harm::Data, _, Target::Etcd) => recipe!(Etcd, Fencing, "Go", "etcd-txn.go"),
+        (Harm::Data, Have::Etcd, Target::Sql) => {
+            recipe!(Etcd, Fencing, "Go, for PostgreSQL", "etcd-sql.go")
+        }
+        (Harm::Data, Have::Etcd, Target::Dynamo) => recipe!(Etcd, Fencing, "Go", "etcd-dynamo.go"),
+        (Harm::Data, Have::ZooKeeper, Target::Sql) => {
+            recipe!(ZooKeeper, Fencing, "Java, with Curator, for PostgreSQL", "zookeeper-sql.java")
+        }
+        (Harm::Data, Have::ZooKeeper, Target::Dynamo) => {
+            recipe!(ZooKeeper, Fencing, "Python", "zookeeper-dynamo.py")
+        }
+        (Harm::Data, Have::Redis, Target::Sql) => recipe!(
+            Redis,
+            Conditional,
+            "Python, for PostgreSQL",
+            "sql-version.py",
+            "redis-lock.py",
+            "redis-wait.py"
+        ),
+        (Harm::Data, Have::Redis, Target::Dynamo) => recipe!(
+            Redis,
+            Conditional,
+            "Python",
+            "dynamo-version.py",
+            "redis-lock.py",
+            "redis-wait.py"
+        ),
+        (Harm::Data, Have::Redis, Target::S3) => {
+            recipe!(Redis, Conditional, "Python", "s3-version.py", "redis-lock.py", "redis-wait.py")
+        }
+        (Harm::Data, Have::None, Target::Sql) => {
+            recipe!(None, Conditional, "Python, for PostgreSQL", "sql-version.py", "again.py")
+        }
+        (Harm::Data, Have::None, Target::Dynamo) => {
+            recipe!(None, Conditional, "Python", "dynamo-version.py", "again.py")
+        }
+        (Harm::Data, Have::Etcd | Have::ZooKeeper | Have::None, Target::S3) => {
+            recipe!(None, Conditional, "Python", "s3-version.py", "again.py")
+        }
+    }
+}
+
+/// The recommendation, its reason and its caveat.
+fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
+    let caveat = "Every program that writes this data has to check. The work itself can still run \
+                  twice, so a payment in it needs an idempotency key.";
+    let (name, is_kept) = (lock.says(), lock == system.have);
+    let checked_by = |storage: &str| match lock {
+        Have::Etcd | Have::ZooKeeper => (
+            format!("Keep {name}, and let {storage} check the token."),
+            "For a moment, two clients can think that they have the lock. The token tells the \
+             storage which one is newer.",
+            caveat,
+        ),
+        Have::Redis => (
+            format!("Keep Redis, and let {storage} check the version."),
+            "A client that has read an old version is refused, and begins again. The Redis lock \
+             only saves work.",
+            caveat,
+        ),
+        Have::None => (
+            format!("You need no lock. Let {storage} check the version."),
+            "A client that has read an old version is refused, and begins again. A lock would \
+             only save work.",
+            caveat,
+        ),
+    };
     match (system.harm, system.target) {
-        (Harm::Time, _) => to_save_time(system.have),
-        (Harm::Data, Target::Sql | Target::Dynamo) => checked(system.have, system.target),
-        (Harm::Data, Target::S3) => Advice {
-            says: "Let S3 check the version.".into(),
-            why: match system.have {
-                Have::None => {
-                    "S3 cannot compare tokens. But it can refuse to write if the object has changed since \
-                     you read it. You need no lock for that."
-                }
-                Have::Etcd | Have::ZooKeeper | Have::Redis => {
-                    "S3 cannot compare tokens. But it can refuse to write if the object has changed since \
-                     you read it. Your lock only keeps others from doing the same work meanwhile."
-                }
+        (Harm::Time, _) => (
+            match is_kept {
+                true => format!("Your {name} is enough."),
+                false => format!("One {name} server is enough."),
             },
-            run: run(system.have, Policy::Conditional),
-            code: &[include_str!("snippets/s3-version.py")],
-            note: "In Python, with boto3. For a new object, use IfNoneMatch=\"*\".".into(),
-        },
-        (Harm::Data, Target::Etcd) => Advice {
-            says: match system.have {
-                Have::Etcd => "Keep etcd, and write in a transaction.".into(),
-                _ => "Take the lock from etcd too, and write in a transaction.".into(),
+            "The lock usually stops a second client from making the same report. Now and then, two \
+             will work at once, as in this picture.",
+            "If a second client could damage data or pay twice, change the first answer.",
+        ),
+        (Harm::Data, Target::Sql) => checked_by("the database"),
+        (Harm::Data, Target::Dynamo | Target::S3) => checked_by(system.target.says()),
+        (Harm::Data, Target::Etcd) => (
+            match is_kept {
+                true => "Keep etcd, and write in a transaction.".into(),
+                false => "Take the lock from etcd too, and write in a transaction.".into(),
             },
-            why: "etcd then writes only if your lock still exists. It checks and writes in one step.",
-            run: run(Have::Etcd, Policy::Fencing),
-            code: &[concat!(
-                include_str!("snippets/etcd-wait.go"),
-                "\n",
-                include_str!("snippets/etcd-token.go")
-            )],
-            note: "In Go, with go.etcd.io/etcd/client/v3.".into(),
-        },
-        (Harm::Data, Target::Other) => Advice {
-            says: "No lock can make this safe.".into(),
-            why: "Nobody can refuse a late request, so a frozen client can always come second. Make the \
-                  second request harmless: many services accept an idempotency key, and process each request \
-                  once.",
-            run: run(system.have, Policy::Any),
-            code: &[include_str!("snippets/idempotent.txt")],
-            note: "No idempotency key? Take the lock from etcd or ZooKeeper, and choose a long lease. That makes \
-                   damage rare, not impossible.".into(),
-        },
+            "etcd then writes only if your lock still exists. It checks and writes in one step.",
+            caveat,
+        ),
+        (Harm::Data, Target::Other) => (
+            "No lock can make this safe.".into(),
+            "A frozen client can send its request after its lease is over. Make the second request \
+             harmless: many services accept an idempotency key, and process each key once.",
+            "No idempotency key? Take a lock from etcd or ZooKeeper, with a long lease. Damage is \
+             then rare, but still possible.",
+        ),
     }
 }
 
-/// The default run with a lock service and a check, and with the lease that the code uses.
-fn run(have: Have, storage: Policy) -> Params {
-    // If reads show the token too, a late write is refused even before the new holder has written.
-    let mark = storage == Policy::Fencing;
-    // The snippets use a lease of 10 s too.
-    let (lease, pause) = (Duration::from_secs(10), Duration::from_secs(16));
-    Params { service: have.service(), storage, mark, lease, pause, ..Params::default() }
+/// A run in which A freezes for long enough that B takes the lock and writes.
+fn example(service: ServiceKind, storage: Policy, lease: Duration) -> Params {
+    // The code leaves its token when it reads, and begins again after an old version.
+    let (mark, again) = (storage == Policy::Fencing, storage == Policy::Conditional);
+    let params = Params { service, storage, mark, again, lease, ..Params::default() };
+    Params { pause: params.profile().granted_lease + Duration::from_secs(6), ..params }
 }
 
-/// A lock that only saves work.
-fn to_save_time(have: Have) -> Advice {
-    let (says, code, service): (_, &[_], _) = match have {
-        Have::None => {
-            ("One Redis server is enough.", &[include_str!("snippets/redis-try.py")], Have::Redis)
-        }
-        Have::Redis => ("Your Redis is enough.", &[include_str!("snippets/redis-try.py")], have),
-        Have::Etcd => ("Your etcd is enough.", &[include_str!("snippets/etcd-lock.go")], have),
-        Have::ZooKeeper => {
-            ("Your ZooKeeper is enough.", &[include_str!("snippets/zookeeper-lock.java")], have)
-        }
-    };
-    Advice {
-        says: says.into(),
-        why: "The lock stops a second worker from sending the same email or making the same report. Now \
-              and then, two will work at once, as in this picture. You say that this is cheap, so keep it \
-              simple.",
-        run: run(service, Policy::Any),
-        code,
-        note: "If a second worker could damage data, change the first answer.".into(),
+choices! {
+    /// A kind of source text with a colour of its own. Its word is a CSS class.
+    Syntax {
+        /// A comment.
+        Comment = "comment",
+        /// A string or a number.
+        Literal = "literal",
+        /// A reserved word.
+        Keyword = "keyword",
     }
 }
 
-/// A storage that compares tokens where the lock has any, and versions where it has none.
-fn checked(have: Have, target: Target) -> Advice {
-    let is_sql = target == Target::Sql;
-    let storage = if is_sql { "the database" } else { "DynamoDB" };
-    let newer = "For a moment, two clients can think that they have the lock. The token tells the storage \
-                 which one is newer.";
-    let for_versions = match is_sql {
-        true => "Every program that writes this data has to check.",
-        false => {
-            "Every program that writes this data has to check. Give each item a version first: 0."
-        }
-    };
-    match have {
-        Have::Etcd => Advice {
-            says: format!("Keep etcd, and let {storage} check the token."),
-            why: newer,
-            run: run(have, Policy::Fencing),
-            code: match is_sql {
-                true => &[concat!(
-                    include_str!("snippets/etcd-wait.go"),
-                    include_str!("snippets/etcd-sql.go")
-                )],
-                false => &[
-                    include_str!("snippets/etcd-wait.go"),
-                    include_str!("snippets/dynamo-token.py"),
-                ],
-            },
-            note: match is_sql {
-                true => {
-                    "In Go, with go.etcd.io/etcd/client/v3 and PostgreSQL. The two SQL statements are the \
-                     same in any language. The same lock can then guard any number of tables. Each needs \
-                     the column."
-                }
-                false => "In Go, your token is m.Header().Revision. It is higher for each holder.",
-            }
-            .into(),
-        },
-        Have::ZooKeeper => Advice {
-            says: format!("Keep ZooKeeper, and let {storage} check the token."),
-            why: newer,
-            run: run(have, Policy::Fencing),
-            code: match is_sql {
-                true => &[
-                    include_str!("snippets/zookeeper-number.java"),
-                    include_str!("snippets/sql-token.sql"),
-                ],
-                false => &[
-                    include_str!("snippets/zookeeper-number.java"),
-                    include_str!("snippets/dynamo-token.py"),
-                ],
-            },
-            note: "The same lock can then guard any number of tables. Each needs the token.".into(),
-        },
-        Have::Redis => Advice {
-            says: format!("Keep Redis, and let {storage} check the version."),
-            why: match is_sql {
-                true => {
-                    "The version protects your data: whoever has read an old one is refused. The Redis \
-                     lock only prevents duplicate work. Does the work take less than a second? Then you need neither. \
-                     Use one transaction with SELECT … FOR UPDATE: the others wait until it ends."
-                }
-                false => {
-                    "The version protects your data: whoever has read an old one is refused. The Redis \
-                     lock only prevents duplicate work."
-                }
-            },
-            run: run(have, Policy::Conditional),
-            code: match is_sql {
-                true => &[concat!(
-                    include_str!("snippets/sql-version.py"),
-                    "\n",
-                    include_str!("snippets/redis-lock.py")
-                )],
-                false => &[concat!(
-                    include_str!("snippets/dynamo-version.py"),
-                    "\n",
-                    include_str!("snippets/redis-lock.py")
-                )],
-            },
-            note: [for_versions, " If Redis is down, you can go on without it."].concat(),
-        },
-        Have::None => Advice {
-            says: format!("You need no lock. Let {storage} check the version."),
-            why: match is_sql {
-                true => {
-                    "Whoever has read an old version is refused, and begins again. Does the work take less \
-                     than a second? Then one transaction with SELECT … FOR UPDATE is enough: the others \
-                     wait until it ends."
-                }
-                false => "Whoever has read an old version is refused, and begins again.",
-            },
-            run: run(have, Policy::Conditional),
-            code: match is_sql {
-                true => &[concat!(
-                    include_str!("snippets/sql-version.py"),
-                    "\n",
-                    include_str!("snippets/again.py")
-                )],
-                false => &[concat!(
-                    include_str!("snippets/dynamo-version.py"),
-                    "\n",
-                    include_str!("snippets/again.py")
-                )],
-            },
-            note: [for_versions, " If many want to write at once, any lock will save work."].concat(),
-        },
-    }
-}
+const KEYWORDS: &str = "False None True and as class def defer else except finally from func if \
+                        import in map new nil not null package pass raise return static throw \
+                        throws try type var void while with yield";
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::sim::{Headline, Outcome, Setup};
-
-    #[test]
-    fn the_example_run_loses_data_exactly_where_no_check_is_recommended() {
-        for &harm in Harm::ALL {
-            for &have in Have::ALL {
-                for &target in Target::ALL {
-                    let system = System { harm, have, target };
-                    let advice = choose(system);
-                    let setup = Setup::new(advice.run).expect("it can be run");
-                    let is_lost = Outcome::of(setup).headline() == Headline::Corrupted;
-                    let is_safe = harm == Harm::Data && target != Target::Other;
-                    assert_eq!(is_lost, !is_safe, "{system:?}");
-                }
-            }
+/// Splits the code of an [`Advice`] into spans to colour. It knows only the Go, Java and Python that
+/// the snippets use: no escapes, and no block comments.
+pub fn highlight(mut code: &str) -> Vec<(Option<Syntax>, String)> {
+    let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
+    let mut spans: Vec<(Option<Syntax>, String)> = Vec::new();
+    while let Some(first) = code.chars().next() {
+        let word = code.split(|letter| !is_word(letter)).next().unwrap_or_default();
+        let quote = ["\"\"\"", "\"", "`"].into_iter().find(|quote| code.starts_with(quote));
+        let (syntax, end) = if first == '#' || code.starts_with("//") {
+            (Some(Syntax::Comment), code.find('\n'))
+        } else if let Some(quote) = quote {
+            (Some(Syntax::Literal), code[quote.len()..].find(quote).map(|at| at + 2 * quote.len()))
+        } else if first.is_ascii_digit() {
+            (Some(Syntax::Literal), Some(word.len()))
+        } else {
+            let is_keyword = KEYWORDS.split(' ').any(|keyword| keyword == word);
+            (is_keyword.then_some(Syntax::Keyword), Some(word.len().max(first.len_utf8())))
+        };
+        let (text, rest) = code.split_at(end.unwrap_or(code.len()));
+        match spans.last_mut().filter(|(last, _)| *last == syntax) {
+            Some((_, span)) => span.push_str(text),
+            None => spans.push((syntax, text.into())),
         }
+        code = rest;
     }
+    spans
 }

@@ -1,101 +1,65 @@
-"""Runs the code that the page recommends: on PostgreSQL, etcd and Redis, and the rest on emulators.
+"""Runs every answer of the chooser as a whole program. `cargo xtask test` runs this.
 
-Each time there are two clients, of which one is late. `cargo xtask test` runs this.
+Each line of answers.txt names the files of one answer. tests/it/tools/choose.rs keeps it complete.
 """
 
+import functools
+import json
 import os
-import socket
+import re
+import select
+import signal
 import subprocess
-import tempfile
-import time
-from glob import glob
+import sys
+import unittest
+from base64 import b64decode, b64encode
+from contextlib import ExitStack
 from pathlib import Path
+from urllib.request import urlopen
 
 import boto3
-import redis as client_of_redis
-from botocore.exceptions import ClientError
-from moto import mock_aws
+import psycopg2
+import redis
+from kazoo.client import KazooClient
 
-SNIPPETS = Path(__file__).parents[2] / "src" / "tools" / "snippets"
+sys.dont_write_bytecode = True
+import servers
+from servers import HOST, eventually
 
-
-def snippet(name):
-    return (SNIPPETS / name).read_text()
-
-
-def parts(name, comment):
-    """What a snippet has before its first step, the two steps, without the last comment."""
-    before, rest = snippet(name).split(f"{comment} 1.")
-    read, write = rest.split(f"{comment} 2.")
-    return before, comment + read, comment + write.split(f"\n\n{comment} ")[0]
-
-
-def try_again(name, begin, stored):
-    """While A works, B changes the data. So A has to begin again, and nothing is lost."""
-
-    def client(work):
-        names = {"work": work}
-        exec(snippet(name), names)
-        return lambda: exec(snippet("again.py"), names)
-
-    begin()
-    changes_of_b = [client(lambda body: body + ", then B")]
-
-    def work_of_a(body):
-        while changes_of_b:
-            changes_of_b.pop()()
-        return body + ", then A"
-
-    client(work_of_a)()
-    assert stored() == "empty, then B, then A", stored()
-    print(f"{name}: a late client begins again")
+HERE = Path(__file__).parent
+SNIPPETS = HERE.parents[1] / "src" / "tools" / "snippets"
+ANSWERS = (HERE / "answers.txt").read_text().splitlines()
+JDBC = f"jdbc:postgresql://{HOST}:{servers.POSTGRES}/reports?user=me"
+CALLS = {
+    "again.py": "report.change_report(work)",
+    "etcd-dynamo.go": "Change(ctx, cli, dynamo, work)",
+    "etcd-sql.go": "Change(ctx, cli, db, work)",
+    "etcd-try.go": 'Make(ctx, cli, func() { work("") })',
+    "etcd-txn.go": "Change(ctx, cli, work)",
+    "idempotent.py": f'print(report.pay("http://{HOST}:{servers.AWS}/payments", 4711, b"9").decode())',
+    "redis-try.py": "report.make_report(work)",
+    "redis-wait.py": "report.change_report(work)",
+    "zookeeper-dynamo.py": "report.change_report(work)",
+    "zookeeper-sql.java": f'Report.change("{JDBC}", Main::work)',
+    "zookeeper-try.java": 'Report.make(() -> work(""))',
+}
+LOCKS, TOKENS = "etcd|redis|zookeeper", "(etcd|zookeeper)-(?!try)"
+REFUSED = "no rows|stale token|the lock is gone|ConditionalCheckFailedException"
 
 
-def try_out(name, client, begin, stored, has_gap):
-    """A client has `read` and `write`, which say whether they were accepted."""
-    begin()
-    a, b = client("A"), client("B")
-    assert a.read() and b.read() and b.write(), name
-    assert not a.write(), f"{name}: A is late, and is accepted"
-    assert stored() == "from B", stored()
-    if not has_gap:
-        begin()
-        a, b = client("A"), client("B")
-        assert a.read() and b.read(), name
-        assert not a.write(), f"{name}: A is accepted between B’s read and B’s write"
-        assert b.write() and stored() == "from B", stored()
-    print(f"{name}: a late client is refused")
-
-
-class Python:
-    """A client of a service that refuses by an error."""
-
-    def __init__(self, name, **names):
-        _, self.first, self.second = parts(name, "#")
-        self.names = names
-
-    def run(self, code):
-        try:
-            exec(code, self.names)
-            return True
-        except ClientError as error:
-            code = error.response["Error"]["Code"]
-            assert code in ("ConditionalCheckFailedException", "PreconditionFailed"), error
-            return False
-
-    def read(self):
-        return self.run(self.first)
-
-    def write(self):
-        return self.run(self.second)
-
-
-TOKENS = {"A": 33, "B": 34}
-
-
-@mock_aws
-def dynamo():
-    os.environ["AWS_DEFAULT_REGION"] = "eu-west-1"
+def setUpModule():
+    global aws, r, redis_server, s3, sql, table, zk
+    aws, redis_server = servers.Aws(), servers.start_redis()
+    servers.start_etcd()
+    servers.start_zookeeper()
+    servers.start_postgres()
+    eventually(lambda: etcd("lease/leases"))
+    r, zk = redis.Redis(HOST, servers.REDIS), KazooClient(f"{HOST}:{servers.ZOOKEEPER}")
+    zk.start(60)
+    unittest.addModuleCleanup(zk.stop)
+    sql = psycopg2.connect("dbname=reports").cursor()
+    sql.connection.autocommit = True
+    s3 = boto3.resource("s3").create_bucket(Bucket="reports").Object("7")
     table = boto3.resource("dynamodb").create_table(
         TableName="report",
         KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
@@ -103,152 +67,212 @@ def dynamo():
         BillingMode="PAY_PER_REQUEST",
     )
 
-    def begin():
-        table.put_item(Item={"id": "report-7", "body": "empty", "version": 0})
 
-    def stored():
-        return table.get_item(Key={"id": "report-7"})["Item"]["body"]
-
-    client = lambda who: Python("dynamo-token.py", table=table, token=TOKENS[who], body=f"from {who}")
-    try_out("dynamo-token.py", client, begin, stored, False)
-    try_again("dynamo-version.py", begin, stored)
+def etcd(path, **fields):
+    body = json.dumps(fields, default=lambda raw: b64encode(raw).decode())
+    with urlopen(f"{os.environ['ETCD']}/v3/{path}", body.encode(), 60) as response:
+        return json.load(response)
 
 
-@mock_aws
-def s3():
-    s3 = boto3.client("s3", region_name="us-east-1")
-    s3.create_bucket(Bucket="reports")
-    client = lambda who: Python("s3-version.py", s3=s3, work=lambda old: f"from {who}".encode())
-    begin = lambda: s3.put_object(Bucket="reports", Key="7", Body=b"empty")
-    stored = lambda: s3.get_object(Bucket="reports", Key="7")["Body"].read().decode()
-    try_out("s3-version.py", client, begin, stored, True)
+def source(answer):
+    return "\n".join((SNIPPETS / name).read_text() for name in answer.split())
 
 
-class Sql:
-    """A client of PostgreSQL, which says how many rows it has changed."""
-
-    def __init__(self, query, who):
-        self.query = query
-        _, self.first, self.second = parts("sql-token.sql", "--")
-        self.values = {"token": TOKENS[who], "body": f"'from {who}'"}
-
-    def run(self, code):
-        # Drivers begin a transaction by themselves.
-        return self.query("BEGIN;" + code, **self.values).splitlines()[1:]
-
-    def read(self):
-        return self.run(self.first)[0] == "empty"
-
-    def write(self):
-        return "UPDATE 1" in self.run(self.second)
-
-
-def sql():
-    programs = sorted(glob("/usr/lib/postgresql/*/bin"))[-1]
-    # PostgreSQL refuses to run as root.
-    user = "postgres" if os.getuid() == 0 else None
-    with tempfile.TemporaryDirectory() as folder:
-        if user:
-            os.chmod(folder, 0o777)
-
-        def run(program, *arguments, text=None):
-            command = [f"{programs}/{program}", *arguments]
-            done = subprocess.run(command, input=text, text=True, stdout=subprocess.PIPE, user=user, cwd=folder)
-            assert done.returncode == 0, command
-            return done.stdout
-
-        def query(text, **values):
-            given = [f"--set={name}={value}" for name, value in values.items()]
-            options = ["--no-psqlrc", "--no-align", "--tuples-only", "--set=ON_ERROR_STOP=1"]
-            return run("psql", *options, *given, "-d", "reports", text=text)
-
-        run("initdb", "-D", "data", "--auth=trust", "-U", "me")
-        run("pg_ctl", "start", "-w", "-D", "data", "-l", "log", "-o", f"-k {folder} -c listen_addresses=''")
-        os.environ.update(PGHOST=folder, PGUSER="me", PGOPTIONS="--client-min-messages=warning")
-        try:
-            run("createdb", "reports")
-
-            def begin(column):
-                query("DROP TABLE IF EXISTS report; CREATE TABLE report (id int PRIMARY KEY, body text);")
-                query("INSERT INTO report VALUES (7, 'empty');" + column)
-
-            stored = lambda: query("SELECT body FROM report WHERE id = 7;").strip()
-            once, _, _ = parts("sql-token.sql", "--")
-            try_out("sql-token.sql", lambda who: Sql(query, who), lambda: begin(once), stored, False)
-            version = once.replace("token", "version")
-            try_again("sql-version.py", lambda: begin(version), stored)
-            begin(once)
-            etcd(f"host={folder} user=me dbname=reports sslmode=disable")
-        finally:
-            run("pg_ctl", "stop", "-D", "data", "-m", "immediate")
+@functools.cache
+def build(answer):
+    """Returns the command that runs an answer, and its folder."""
+    code, language, folder = source(answer), answer.split(".")[-1], Path(servers.folder())
+    lease = "Main.lease" if language == "java" else "lease"
+    for old, new in {
+        "LEASE_SECONDS": lease,
+        "LEASE_MILLIS": f"{lease} * 1000",
+        '"localhost", 6379': f'"{HOST}", {servers.REDIS}',
+        "localhost:2181": f"{HOST}:{servers.ZOOKEEPER}",
+        "package report": "package main",
+        # Debian has the client of etcd 3.4, under its older path.
+        "etcd/client/v3": "etcd/clientv3",
+    }.items():
+        code = code.replace(old, new)
+    main, report = f"main.{language}", f"report.{language}"
+    (folder / report).write_text(code)
+    (folder / main).write_text((HERE / main).read_text().replace("CALL", CALLS[answer.split()[-1]]))
+    compiler, command = {
+        "go": (["env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build"], ["./main"]),
+        "java": (["javac", "-cp", servers.CLASSPATH], [*servers.JAVA, "Main"]),
+        "py": ([sys.executable, "-m", "py_compile"], [sys.executable, "-u", main]),
+    }[language]
+    subprocess.check_call([*compiler, main, report], cwd=folder)
+    return command, folder
 
 
-def free_address():
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        return f"http://127.0.0.1:{listener.getsockname()[1]}"
+class Client(subprocess.Popen):
+    """A process that runs an answer, with a lease in seconds.
+
+    Its work prints "working", reads a line and appends it to the report, or throws on "fail". At the
+    end it prints "done" or the error. It stays alive, so that its exit cannot release a lock.
+    """
+
+    def __init__(self, answer, lease):
+        (command, folder), pipe = build(answer), subprocess.PIPE
+        env = os.environ | {"LEASE": str(lease)}
+        super().__init__(command, cwd=folder, env=env, stdin=pipe, stdout=pipe, bufsize=0)
+
+    def read(self, timeout=60):
+        is_ready = select.select([self.stdout], [], [], timeout)[0]
+        return self.stdout.readline().decode().strip() if is_ready else None
+
+    def finish(self, line):
+        self.stdin.write(f"{line}\n".encode())
+        return self.read()
 
 
-def etcd(database):
-    """Runs the code in Go, with the client and the driver that Debian has as packages."""
-    program = (Path(__file__).parent / "main.go").read_text()
-    for name in ["etcd-wait.go", "etcd-sql.go", "etcd-token.go"]:
-        program = program.replace(f"// HERE: {name}", snippet(name))
-    with tempfile.TemporaryDirectory() as folder:
-        (Path(folder) / "main.go").write_text(program)
-        address, peers = free_address(), free_address()
-        options = ["--data-dir", f"{folder}/data", "--listen-client-urls", address]
-        options += ["--advertise-client-urls", address, "--listen-peer-urls", peers]
-        server = subprocess.Popen(["etcd", *options], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        try:
-            sources = {"GO111MODULE": "off", "GOPATH": "/usr/share/gocode"}
-            command = ["go", "run", f"{folder}/main.go", address, database]
-            subprocess.run(command, check=True, env=os.environ | sources)
-        finally:
-            server.kill()
-            server.wait()
-    print("etcd-wait.go, etcd-sql.go, etcd-token.go: a late client is refused")
+def reset(answer):
+    sql.execute("DROP TABLE IF EXISTS report; CREATE TABLE report AS SELECT 7 AS id, '>' AS body")
+    for migration in re.findall("Once: (.*)", source(answer)):
+        sql.execute(migration)
+    table.put_item(Item={"id": "7", "body": ">"})
+    s3.put(Body=">")
+    etcd("kv/put", key=b"report/7", value=b">")
+    etcd("kv/deleterange", key=b"/locks/", range_end=b"/locks0")
+    zk.delete("/locks", recursive=True)
+    r.flushall()
 
 
-def redis():
-    with tempfile.TemporaryDirectory() as folder:
-        address = f"{folder}/redis"
-        options = ["--port", "0", "--unixsocket", address, "--save", ""]
-        server = subprocess.Popen(["redis-server", *options], stdout=subprocess.DEVNULL)
-        try:
-            while not os.path.exists(address):
-                assert server.poll() is None, "redis-server has ended"
-                time.sleep(0.01)
-            r = client_of_redis.Redis(unix_socket_path=address)
-            client_of_redis.Redis = lambda: r
-            waits = snippet("redis-lock.py")
+def stored(answer):
+    if "sql" in answer:
+        sql.execute("SELECT body FROM report")
+        return sql.fetchone()[0]
+    if "dynamo" in answer:
+        return table.get_item(Key={"id": "7"})["Item"]["body"]
+    if "s3" in answer:
+        return s3.get()["Body"].read().decode()
+    return b64decode(etcd("kv/range", key=b"report/7")["kvs"][0]["value"]).decode()
 
-            def change_report():
-                assert not r.set("lock:report:7", "B", nx=True), "two clients have the lock"
-                if is_late:
-                    r.set("lock:report:7", "B")
-                results.append(len(results) == 1)
-                return results[-1] or is_late
 
-            for is_late, left in [(True, b"B"), (False, None)]:
-                results = []
-                r.delete("lock:report:7")
-                exec(waits, {"change_report": change_report})
-                assert r.get("lock:report:7") == left, "A gives back its own lock, and no other"
-            assert results == [False, True], "A has to take the lock again after a refusal"
+def leases(answer):
+    """The lease of each lock at the server, in seconds. Redis tells only how much of it is left."""
+    if "etcd" in answer:
+        keys = etcd("kv/range", key=b"/locks/", range_end=b"/locks0").get("kvs", [])
+        return [int(etcd("lease/timetolive", ID=key["lease"])["grantedTTL"]) for key in keys]
+    if "zookeeper" in answer:
+        path = re.search('"(/locks/.*?)"', source(answer))[1]
+        nodes = zk.get_children(path) if zk.exists(path) else []
+        sessions = [zk.exists(f"{path}/{node}").ephemeralOwner for node in nodes]
+        return [int(re.search(rf"sid={it:#x},.*?to=(\d+)", zk.command(b"cons"))[1]) / 1000 for it in sessions]
+    return [r.ttl(key) for key in r.keys()]
 
-            reports = []
-            once = snippet("redis-try.py")
-            exec(once, {"make_report": lambda: (reports.append(1), exec(once, {"make_report": None}))})
-            assert reports == [1] and r.get("lock:report") is None, reports
-        finally:
-            server.kill()
-            server.wait()
-    print("redis-lock.py, redis-try.py: a client gives back only its own lock")
+
+def each(pattern):
+    """Runs a test for every answer whose file names match."""
+
+    def decorate(test):
+        def run(self):
+            answers = [answer for answer in ANSWERS if re.search(pattern, answer)]
+            self.assertTrue(answers)
+            for answer in answers:
+                with self.subTest(answer), ExitStack() as self.cleanup:
+                    reset(answer)
+                    test(self, answer)
+
+        return run
+
+    return decorate
+
+
+class Answers(unittest.TestCase):
+    def start(self, answer, lease=33, says="working"):
+        client = self.cleanup.enter_context(Client(answer, lease))
+        self.cleanup.callback(client.kill)
+        self.assertEqual(client.read(60 if says else 2), says)
+        return client
+
+    def overtake(self, answer):
+        """A freezes in its work until its lease is over. It wakes when B is at work too."""
+        a = self.start(answer, lease=2)
+        a.send_signal(signal.SIGSTOP)
+        eventually(lambda: self.assertEqual(leases(answer), []))
+        b = self.start(answer)
+        a.send_signal(signal.SIGCONT)
+        return a, b
+
+    @each(LOCKS)
+    def test_the_lock_has_the_lease_and_is_released_when_the_work_throws(self, answer):
+        a = self.start(answer)
+        self.assertAlmostEqual(leases(answer)[0], 33, delta=5 if "redis" in answer else 0)
+        self.assertIn("the work failed", a.finish("fail"))
+        self.assertEqual(leases(answer), [])
+
+    @each("zookeeper")
+    def test_zookeeper_grants_4_to_40_seconds(self, answer):
+        for asked, granted in [(3, 4), (120, 40)]:
+            a = self.start(answer, asked)
+            self.assertEqual(leases(answer), [granted])
+            self.assertEqual(a.finish("A"), "done")
+
+    @each(f"{TOKENS}|wait")
+    def test_a_second_client_waits_for_the_lock(self, answer):
+        a, b = self.start(answer), self.start(answer, says=None)
+        self.assertEqual([a.finish("A"), b.read(), b.finish("B")], ["done", "working", "done"])
+        self.assertEqual((stored(answer), leases(answer)), (">AB", []))
+
+    @each("try")
+    def test_an_expired_holder_leaves_the_new_lock_alone_and_others_skip_the_work(self, answer):
+        a, b = self.overtake(answer)
+        self.assertEqual(a.finish("A"), "done")
+        self.start(answer, says="done")
+        self.assertEqual((b.finish("B"), leases(answer)), ("done", []))
+
+    @each(TOKENS)
+    def test_an_expired_holder_is_refused_even_before_the_new_one_writes(self, answer):
+        a, b = self.overtake(answer)
+        self.assertRegex(a.finish("A"), REFUSED)
+        self.assertEqual((stored(answer), len(leases(answer))), (">", 1))
+        self.assertEqual((b.finish("B"), stored(answer)), ("done", ">B"))
+
+    @each("etcd-(sql|dynamo)")
+    def test_a_waiter_whose_key_has_expired_gets_no_token(self, answer):
+        self.start(answer)
+        b = self.start(answer, says=None)
+        eventually(lambda: self.assertEqual(len(leases(answer)), 2))
+        etcd("kv/deleterange", key=b"/locks/", range_end=b"/locks0")
+        self.assertEqual(b.read(), "the lock is gone")
+
+    @each("version")
+    def test_a_client_with_an_old_version_begins_again(self, answer):
+        a, b = self.overtake(answer)
+        self.assertEqual([b.finish("B"), a.finish("A"), a.finish("A")], ["done", "working", "done"])
+        self.assertEqual(stored(answer), ">BA")
+
+    @each("(dynamo|s3)-version")
+    def test_a_write_whose_answer_is_lost_is_not_applied_twice(self, answer):
+        a = self.start(answer)
+        aws.loses_next_answer = True
+        self.assertIn("500", a.finish("A"))
+        self.assertEqual(stored(answer), ">A")
+
+    @each("redis")
+    def test_the_work_goes_on_if_redis_hangs_or_is_down(self, answer):
+        def restart():
+            global redis_server
+            redis_server.kill()
+            redis_server.wait()
+            redis_server = servers.start_redis()
+
+        self.cleanup.callback(restart)
+        a = self.start(answer)
+        for fault in [signal.SIGSTOP, signal.SIGKILL]:
+            redis_server.send_signal(fault)
+            self.assertEqual(a.finish("A"), "done")
+            a = self.start(answer)
+        self.assertEqual(a.finish("A"), "done")
+        if "version" in answer:
+            self.assertEqual(stored(answer), ">AAA")
+
+    @each("idempotent")
+    def test_two_clients_send_the_same_idempotency_key(self, answer):
+        for _ in "AB":
+            self.start(answer, says="invoice-4711")
 
 
 if __name__ == "__main__":
-    dynamo()
-    s3()
-    redis()
-    sql()
+    unittest.main(verbosity=2, warnings="ignore")

@@ -26,6 +26,10 @@ const FOR_SNIPPETS: &[Package] = &[
     ("golang-go", "go"),
     ("golang-etcd-server-dev", "/usr/share/gocode/src/go.etcd.io/etcd/clientv3"),
     ("golang-github-lib-pq-dev", "/usr/share/gocode/src/github.com/lib/pq"),
+    ("golang-github-aws-aws-sdk-go-v2-dev", "/usr/share/gocode/src/github.com/aws/aws-sdk-go-v2"),
+    ("default-jdk-headless", "javac"),
+    ("libcurator-recipes-java", "/usr/share/java/curator-recipes.jar"),
+    ("libpostgresql-jdbc-java", "/usr/share/java/postgresql.jar"),
     ("python3-pip", "pip3"),
 ];
 

@@ -1,2 +1,3 @@
-while not change_report():
-    pass  # Somebody was faster: begin again.
+def change_report(work):
+    while not try_change(work):
+        pass  # Another client was faster: begin again.

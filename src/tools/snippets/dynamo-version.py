@@ -1,25 +1,24 @@
 import boto3
-table = boto3.resource("dynamodb").Table("report")
-refused = table.meta.client.exceptions.ConditionalCheckFailedException
+from botocore.config import Config
 
-def change_report():
-    item = table.get_item(
-        Key={"id": "report-7"}, ConsistentRead=True
-    )["Item"]
-    body = work(item["body"])  # may be called again
+# A retry of a successful write would look like a conflict.
+once = Config(retries={"total_max_attempts": 1})
+table = boto3.resource("dynamodb", config=once).Table("report")
+errors = table.meta.client.exceptions
+
+def try_change(work):
+    item = table.get_item(Key={"id": "7"}, ConsistentRead=True)["Item"]
+    body, version = work(item["body"]), item.get("version", 0)
     try:
         # Write, if it is still the version that you read.
         table.update_item(
-            Key={"id": "report-7"},
-            UpdateExpression="SET body = :b, #v = :next",
-            ConditionExpression="#v = :read",
-            ExpressionAttributeNames={"#v": "version"},
+            Key={"id": "7"},
+            UpdateExpression="SET body = :b, version = :next",
+            ConditionExpression="attribute_exists(id) AND "
+                "(attribute_not_exists(version) OR version = :read)",
             ExpressionAttributeValues={
-                ":b": body,
-                ":read": item["version"],
-                ":next": item["version"] + 1,
-            },
+                ":b": body, ":read": version, ":next": version + 1},
         )
         return True
-    except refused:
+    except errors.ConditionalCheckFailedException:
         return False

@@ -1,16 +1,21 @@
-import redis, secrets, time
-r = redis.Redis()
+import contextlib, logging, redis, secrets
 
-saved = False
-while not saved:
-    # Take the lock for longer than the work takes: here for 10 s.
+r = redis.Redis("localhost", 6379, socket_timeout=1, retry=None)
+RELEASE = """if redis.call('get', KEYS[1]) == ARGV[1] then
+    return redis.call('del', KEYS[1]) end"""
+
+@contextlib.contextmanager
+def try_lock(key):
     mine = secrets.token_hex()
-    while not r.set("lock:report:7", mine, nx=True, px=10_000):
-        time.sleep(0.2)  # somebody else is at work
     try:
-        saved = change_report()  # refused? Then begin again
+        # The lease is not renewed, so it has to outlast the work.
+        may_work = r.set(key, mine, nx=True, px=LEASE_MILLIS)
+    except (redis.ConnectionError, redis.TimeoutError) as error:
+        logging.warning("Working without the lock: %s", error)
+        may_work = True
+    try:
+        yield may_work
     finally:
-        # Give the lock back, if it is still yours.
-        r.eval("""if redis.call('get', KEYS[1]) == ARGV[1] then
-        return redis.call('del', KEYS[1]) end""",
-               1, "lock:report:7", mine)
+        # Release the lock, if it is still yours.
+        with contextlib.suppress(redis.RedisError):
+            r.eval(RELEASE, 1, key, mine)

@@ -1,9 +1,20 @@
-# 1. Read the object. Its ETag stands for its version.
-old = s3.get_object(Bucket="reports", Key="7")
-body = work(old["Body"].read())
+import boto3
+from botocore.config import Config
 
-# 2. The work is done: write, if it is still the object that you read.
-s3.put_object(Bucket="reports", Key="7", Body=body,
-              IfMatch=old["ETag"])
+# A retry of a successful write would look like a conflict.
+once = Config(retries={"total_max_attempts": 1})
+s3 = boto3.client("s3", config=once)
 
-# 412 Precondition Failed, or 409? Somebody was faster. Read again.
+def try_change(work):
+    old = s3.get_object(Bucket="reports", Key="7")
+    body = work(old["Body"].read().decode())
+    try:
+        # Write, if it is still the object that you read.
+        s3.put_object(Bucket="reports", Key="7", Body=body,
+                      IfMatch=old["ETag"])
+        return True
+    except s3.exceptions.ClientError as error:
+        status = error.response["ResponseMetadata"]["HTTPStatusCode"]
+        if status in (409, 412):
+            return False
+        raise

@@ -95,23 +95,25 @@ test("three choices lead to a recommended lock, with its code", async ({ page })
   await section.getByRole("combobox", { name: "What I run" }).selectOption("redis");
   await expect(section.locator(".say-it")).not.toHaveText(before!);
   await section.getByRole("combobox", { name: "Where I write" }).selectOption("dynamo");
-  // The code for the lock comes first, and then that for the storage.
-  await expect(section.locator("pre").first()).toContainText("lock:report");
-  await expect(section.locator("pre").last()).toContainText("ConditionExpression");
+  await expect(section.locator("pre")).toContainText("lock:report");
+  await expect(section.locator("pre")).toContainText("ConditionExpression");
+  await expect(section.locator("pre .keyword").first()).toHaveText("import");
   await section.getByRole("combobox", { name: "What happens if two work at once" }).selectOption("time");
   await expect(section.getByRole("combobox", { name: "Where I write" })).toBeHidden();
   await expect(section.locator(".live canvas")).toBeVisible();
 });
 
-test("the recommendation begins with the lock service and the work of the run above", async ({ page }) => {
-  await open(page, "service=redis&work=12");
+test("the recommendation begins with the lock service and the numbers of the run above", async ({ page }) => {
+  await open(page, "service=redis&lease=7.5&pause=9&work=12");
   const section = page.locator("#which");
   await section.scrollIntoViewIfNeeded();
   await expect(section.locator(".say-it")).toHaveText("Keep Redis, and let the database check the version.");
+  await expect(section.locator("pre")).toContainText("px=7500");
   await section.getByRole("link", { name: "How long should its lease be?" }).click();
-  await expect(page).toHaveURL(/service=redis.*work=12/);
+  for (const part of [/ask=lease/, /service=redis/, /lease=7\.5/, /pause=9/, /work=12/]) await expect(page).toHaveURL(part);
   await section.getByRole("combobox", { name: "What I run" }).selectOption("none");
   await expect(section.getByRole("link", { name: "How long should its lease be?" })).toBeHidden();
+  await expect(section.locator(".live")).toHaveCount(0);
 });
 
 test("the table follows the run's lengths, and each of its cells opens its run", async ({ page }) => {

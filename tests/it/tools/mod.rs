@@ -1,5 +1,6 @@
 //! Tests of `src/tools`.
 
+mod choose;
 mod comparisons;
 mod differences;
 mod editing;
