@@ -16,13 +16,13 @@ pub struct Results {
     /// Why runs differed. A person writes this after looking into them.
     pub explanation: String,
     /// All attempts before this one, the oldest first.
-    pub earlier: Vec<Attempt>,
+    pub earlier: Vec<MatrixAttempt>,
     /// The release of each service, by the service's word in links.
     pub versions: BTreeMap<String, String>,
     /// The cells of the table.
     pub cells: Vec<CellResult>,
     /// The finer points.
-    pub points: Vec<PointResult>,
+    pub points: Vec<ClaimResult>,
 }
 
 /// The result of the runs of a cell.
@@ -92,7 +92,7 @@ pub struct Difference {
 
 /// The result of a finer point: a claim about a service that was tried.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct PointResult {
+pub struct ClaimResult {
     /// The word of the service.
     pub service: String,
     /// What the model claims, in a sentence.
@@ -155,7 +155,7 @@ impl Tally {
 
 /// What stays on record of one attempt at the whole matrix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Attempt {
+pub struct MatrixAttempt {
     /// The day.
     pub date: String,
     /// How many runs agreed.
@@ -168,14 +168,14 @@ pub struct Attempt {
 
 impl Results {
     /// The summary of this attempt.
-    pub fn attempt(&self) -> Attempt {
+    pub fn attempt(&self) -> MatrixAttempt {
         let runs = self.cells.iter().flat_map(|cell| {
             cell.runs.iter().filter_map(|run| Some((cell.query.clone(), run.complaint()?)))
         });
         let points = self.points.iter().filter(|point| !point.agreed);
         let points =
             points.map(|it| (it.query.clone(), format!("{} Measured: {}", it.claim, it.measured)));
-        Attempt {
+        MatrixAttempt {
             date: self.date.clone(),
             tally: Tally::of(&self.cells),
             complaints: runs.chain(points).collect(),
@@ -184,7 +184,7 @@ impl Results {
     }
 
     /// All attempts, with this one as the last.
-    pub fn attempts(&self) -> Vec<Attempt> {
+    pub fn attempts(&self) -> Vec<MatrixAttempt> {
         self.earlier.iter().cloned().chain([self.attempt()]).collect()
     }
 }

@@ -5,7 +5,7 @@
 
 use crate::link::faults::print_fault;
 use crate::link::{Key, Query, schema};
-use crate::sim::{ClientId, EventKind, Fact, Fault, Headline, Outcome, Setup, SpanKind, Trace};
+use crate::sim::{ClientId, EventKind, Fact, Fault, Outcome, OutcomeClass, Setup, SpanKind, Trace};
 
 /// About how many events the search for one smallest set of causes may simulate.
 const BUDGET: usize = 300_000;
@@ -14,7 +14,7 @@ const BUDGET: usize = 300_000;
 #[derive(Clone, PartialEq, Debug)]
 pub struct Diagnosis {
     /// How the run ended.
-    pub class: Headline,
+    pub class: OutcomeClass,
     /// Its harms, the worst first.
     pub findings: Vec<Finding>,
 }
@@ -53,7 +53,7 @@ impl Harm {
     pub fn is_in(self, outcome: &Outcome) -> bool {
         match self {
             Harm::LostUpdate => outcome.lost_updates > 0,
-            Harm::LeaseOverlap => !outcome.double.is_zero(),
+            Harm::LeaseOverlap => !outcome.lease_overlap.is_zero(),
             Harm::LateWrite => outcome.late_accepted > 0 && !outcome.is_guarded,
             Harm::NoProgress => outcome.is_stuck(),
         }
@@ -98,9 +98,9 @@ impl Cause {
 
 /// Diagnoses a run.
 pub fn diagnose(trace: &Trace) -> Diagnosis {
-    let class = trace.outcome.headline();
+    let class = trace.outcome.class();
     let is_reported = |harm: &Harm| {
-        harm.is_in(&trace.outcome) && (*harm != Harm::LateWrite || class != Headline::Corrupted)
+        harm.is_in(&trace.outcome) && (*harm != Harm::LateWrite || class != OutcomeClass::Corrupted)
     };
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Harm::ALL.into_iter().filter(is_reported) {

@@ -4,7 +4,7 @@ use lock_simulator::explore::table;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Params, Policy, Scenario, ServiceKind, ServiceOption};
 
-use crate::said::Service;
+use crate::protocol::Service;
 
 /// The latency of all runs. With the page's own 20 ms a busy machine would now and then make an
 /// answer come after the 50 ms that a client of Redlock waits; no outcome of a cell depends on it.
@@ -115,8 +115,8 @@ mod tests {
             let page = Outcome::of(Setup::new(page).expect("a possible run"));
             let here = Outcome::of(cell.query().setup());
             assert_eq!(
-                (here.stored, here.headline()),
-                (page.stored, page.headline()),
+                (here.stored, here.class()),
+                (page.stored, page.class()),
                 "{}",
                 cell.query().print()
             );

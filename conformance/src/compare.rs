@@ -53,7 +53,7 @@ pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
     let both = |what: fn(&Outcome) -> String| (what(&model.outcome), what(&real.outcome));
     for (what, (model, real)) in [
         ("the stored value", both(|outcome| stored_name(outcome.stored))),
-        ("the headline", both(|outcome| outcome.headline().word().into())),
+        ("the headline", both(|outcome| outcome.class().word().into())),
         ("accepted writes", both(|outcome| outcome.accepted.to_string())),
         ("refused writes", both(|outcome| outcome.rejected.to_string())),
         ("late writes accepted", both(|outcome| outcome.late_accepted.to_string())),
@@ -61,8 +61,8 @@ pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
         ("later values overwritten", both(|outcome| outcome.overwritten.to_string())),
         ("lost updates", both(|outcome| outcome.lost_updates.to_string())),
         ("conflicts", both(|outcome| outcome.conflicts.to_string())),
-        ("two promises at once", both(|outcome| yes_or_no(!outcome.double.is_zero()))),
-        ("two beliefs at once", both(|outcome| yes_or_no(!outcome.overlap.is_zero()))),
+        ("two promises at once", both(|outcome| yes_or_no(!outcome.lease_overlap.is_zero()))),
+        ("two beliefs at once", both(|outcome| yes_or_no(!outcome.belief_overlap.is_zero()))),
         ("a dead holder", both(|outcome| yes_or_no(!outcome.held_by_dead.is_zero()))),
         ("who was left waiting", both(|outcome| names(&outcome.waiting))),
         ("who was not done", both(|outcome| names(&outcome.unfinished))),

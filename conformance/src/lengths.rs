@@ -40,7 +40,7 @@ impl Length {
 }
 
 /// A stretch of time with a name that it has in both runs.
-struct Stretch {
+struct Interval {
     what: String,
     client: ClientId,
     kind: Kind,
@@ -58,7 +58,7 @@ enum Kind {
 /// How long each wait, each hold and each write takes in either run.
 pub fn lengths(model: &Trace, observed: &Trace) -> Vec<Length> {
     let (expected, seen) = (stretches(model), stretches(observed));
-    let length = |stretch: &Stretch| real(stretch.to.since(stretch.from));
+    let length = |stretch: &Interval| real(stretch.to.since(stretch.from));
     let mut lengths = Vec::new();
     for stretch in &expected {
         let same = seen.iter().find(|other| other.what == stretch.what);
@@ -81,8 +81,8 @@ pub fn lengths(model: &Trace, observed: &Trace) -> Vec<Length> {
     lengths
 }
 
-fn stretches(trace: &Trace) -> Vec<Stretch> {
-    let mut stretches: Vec<Stretch> = Vec::new();
+fn stretches(trace: &Trace) -> Vec<Interval> {
+    let mut stretches: Vec<Interval> = Vec::new();
     let mut add = |client: ClientId, kind, from, to| {
         let does = match kind {
             Kind::Waiting => "waits for the lock",
@@ -91,7 +91,13 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
         };
         let before = stretches.iter().filter(|other| (other.client, other.kind) == (client, kind));
         let again = " again".repeat(before.count());
-        stretches.push(Stretch { what: format!("{client} {does}{again}"), client, kind, from, to });
+        stretches.push(Interval {
+            what: format!("{client} {does}{again}"),
+            client,
+            kind,
+            from,
+            to,
+        });
     };
     for Span { kind, client, from, to } in trace.spans() {
         match kind {
@@ -100,7 +106,7 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
             SpanKind::Belief
             | SpanKind::Promise
             | SpanKind::Pause
-            | SpanKind::Cut(_)
+            | SpanKind::Partition(_)
             | SpanKind::Key(_) => {}
         }
     }
@@ -115,7 +121,7 @@ fn stretches(trace: &Trace) -> Vec<Stretch> {
 }
 
 /// How much less and how much more than in the model a length may really be.
-fn tolerance(model: &Trace, stretch: &Stretch) -> (Duration, Duration) {
+fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
     if stretch.kind == Kind::Writing {
         return (SLACK, SLACK);
     }
@@ -136,7 +142,7 @@ fn tolerance(model: &Trace, stretch: &Stretch) -> (Duration, Duration) {
 }
 
 /// Whether a client loses the lock because its lease is over, or gets it because another's is.
-fn ends_with_a_lease(model: &Trace, stretch: &Stretch) -> bool {
+fn ends_with_a_lease(model: &Trace, stretch: &Interval) -> bool {
     let ends = model.events.iter().filter_map(|event| match event.kind {
         EventKind::Ended { client, why } if (stretch.from..=stretch.to).contains(&event.at) => {
             Some((client, why))
@@ -148,7 +154,7 @@ fn ends_with_a_lease(model: &Trace, stretch: &Stretch) -> bool {
     of_its_kind.any(|(_, why)| why == Ended::Expired)
 }
 
-fn was_refused(model: &Trace, stretch: &Stretch) -> bool {
+fn was_refused(model: &Trace, stretch: &Interval) -> bool {
     stretch.kind == Kind::Waiting
         && model.events.iter().any(|event| {
             event.client() == Some(stretch.client)
@@ -159,7 +165,7 @@ fn was_refused(model: &Trace, stretch: &Stretch) -> bool {
 /// How much sooner and later an election may be over than in the model, where it takes a second.
 /// That of ZooKeeper is often over sooner; that of etcd begins after one to two seconds without a
 /// word from the leader, and a client whose question was lost repeats it half a second later.
-fn election(model: &Trace, stretch: &Stretch) -> (Duration, Duration) {
+fn election(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
     let lost = model.events.iter().find(|event| event.kind == EventKind::LeaderLost);
     let fails_over = |fault: &lock_simulator::sim::Fault| fault.kind == FaultKind::Failover;
     let matters = model.setup.faults().iter().any(fails_over)

@@ -9,15 +9,15 @@
 )]
 
 mod cells;
+mod claims;
 mod client;
 mod compare;
-mod home;
 mod lengths;
-mod link;
 mod matrix;
-mod points;
+mod protocol;
+mod proxy;
 mod run;
-mod said;
+mod sandbox;
 mod servers;
 mod storage;
 mod time;
@@ -34,8 +34,8 @@ use lock_simulator::link::Query;
 use lock_simulator::show::words;
 use lock_simulator::sim::Trace;
 
-use home::Home;
 use run::Shared;
+use sandbox::Sandbox;
 use servers::{Needs, Servers};
 
 /// Compares the model with real lock services.
@@ -60,10 +60,10 @@ enum Command {
         #[arg(long)]
         repeat: Option<u32>,
     },
-    #[command(hide = true, name = home::JANITOR)]
+    #[command(hide = true, name = sandbox::JANITOR)]
     Janitor { folder: PathBuf },
     #[command(hide = true, name = run::CLIENT)]
-    Client { number: String, order: String },
+    Client { number: String, config: String },
 }
 
 /// How often `all` runs each cell.
@@ -75,8 +75,8 @@ fn main() -> ExitCode {
         Command::All => blocking(all()),
         Command::Run { query, repeat: None } => blocking(one(&query)),
         Command::Run { query, repeat: Some(times) } => blocking(repeat(&query, times)),
-        Command::Janitor { folder } => home::janitor(&folder),
-        Command::Client { number, order } => client::run(&order, &number),
+        Command::Janitor { folder } => sandbox::janitor(&folder),
+        Command::Client { number, config } => client::run(&config, &number),
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
@@ -107,9 +107,9 @@ async fn all() -> Result<()> {
 }
 
 async fn repeat(query: &str, times: u32) -> Result<()> {
-    let query = Query { params: *points::read(query)?.params(), ..Query::default() };
+    let query = Query { params: *claims::read(query)?.params(), ..Query::default() };
     let Tally { runs, outcome, timing } =
-        Tally::of(&matrix::run_all(&Home::new()?, &[query], times).await);
+        Tally::of(&matrix::run_all(&Sandbox::new()?, &[query], times).await);
     println!("Of {runs} runs, {outcome} have the model's outcome, and {timing} its timing.");
     ensure!(outcome == runs && timing == runs, "some runs differ");
     Ok(())
@@ -123,16 +123,16 @@ fn read() -> Result<Results> {
 
 /// Runs cells and points on real servers, and compares them with the model.
 async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<Results> {
-    let home = Home::new()?;
+    let sandbox = Sandbox::new()?;
     let mut versions = BTreeMap::new();
     for service in cells::services() {
-        let version = servers::version(&home, service).await?;
+        let version = servers::version(&sandbox, service).await?;
         println!("{} {version}", words::service_name(service));
         versions.insert(service.word().to_owned(), version);
     }
-    let points = points::try_all(&home, &versions).await?;
+    let points = claims::try_all(&sandbox, &versions).await?;
     let queries: Vec<Query> = cells.iter().map(|cell| cell.query()).collect();
-    let cells = matrix::run_all(&home, &queries, repeat).await;
+    let cells = matrix::run_all(&sandbox, &queries, repeat).await;
     let date = jiff::Zoned::now().date().to_string();
     Ok(Results { date, explanation: String::new(), earlier: Vec::new(), versions, cells, points })
 }
@@ -152,13 +152,13 @@ fn complain(results: &Results) -> Result<()> {
 
 /// Runs one link, and compares it with the model.
 async fn one(query: &str) -> Result<()> {
-    let setup = points::read(query)?;
-    let home = Home::new()?;
+    let setup = claims::read(query)?;
+    let sandbox = Sandbox::new()?;
     let servers = async || {
-        let servers = Servers::start(&home, Needs::of(&setup)).await?;
+        let servers = Servers::start(&sandbox, Needs::of(&setup)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(&home, setup, "lock", servers).await?;
+    let observed = run::run(&sandbox, setup, "lock", servers).await?;
     println!("{}", words::log_text(&observed.trace).trim_end());
     let complaints = compare::compare(&Trace::of(setup), &observed).complaints();
     if !complaints.is_empty() {
@@ -188,7 +188,7 @@ mod tests {
             assert_eq!(kept.query, cell.query().print());
             assert_eq!(
                 (kept.stored.as_str(), kept.headline.as_str()),
-                (words::stored_name(outcome.stored).as_str(), outcome.headline().word()),
+                (words::stored_name(outcome.stored).as_str(), outcome.class().word()),
                 "{}",
                 kept.query
             );

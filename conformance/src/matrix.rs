@@ -12,15 +12,15 @@ use lock_simulator::sim::Trace;
 use tokio::sync::OnceCell;
 
 use crate::compare::{Comparison, compare};
-use crate::home::Home;
 use crate::run::{self, Shared};
+use crate::sandbox::Sandbox;
 use crate::servers::{Needs, Servers};
 
 /// How many runs go on at once. Most of the time they wait.
 const AT_ONCE: usize = 6;
 
 /// Runs each of the cells `repeat` times, and prints the result of each run as it ends.
-pub async fn run_all(home: &Home, cells: &[Query], repeat: u32) -> Vec<CellResult> {
+pub async fn run_all(sandbox: &Sandbox, cells: &[Query], repeat: u32) -> Vec<CellResult> {
     let mut results: Vec<CellResult> = cells.iter().map(|cell| begin(*cell)).collect();
     let mut waiting: VecDeque<(usize, u32)> =
         (0..repeat).flat_map(|round| (0..cells.len()).map(move |place| (place, round))).collect();
@@ -39,7 +39,7 @@ pub async fn run_all(home: &Home, cells: &[Query], repeat: u32) -> Vec<CellResul
                 shared.push((needs, servers.clone()));
             }
             let name = format!("lock-{place}-{round}");
-            running.push(async move { (place, one(home, cell, &servers, &name).await) });
+            running.push(async move { (place, one(sandbox, cell, &servers, &name).await) });
         }
         let Some((place, compared)) = running.next().await else {
             return results;
@@ -60,14 +60,14 @@ pub async fn run_all(home: &Home, cells: &[Query], repeat: u32) -> Vec<CellResul
 
 /// Runs a cell once. The first run that needs the servers starts them.
 async fn one(
-    home: &Home,
+    sandbox: &Sandbox,
     cell: Query,
     servers: &OnceCell<Shared>,
     name: &str,
 ) -> Result<Comparison> {
     let setup = cell.setup();
     let start = async || {
-        let servers = Servers::start(home, Needs::of(&setup)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&setup)).await?;
         anyhow::Ok(Shared::new(servers.into()))
     };
     let shared = Needs::of(&setup).can_be_shared();
@@ -75,7 +75,7 @@ async fn one(
         true => servers.get_or_try_init(start).await.cloned(),
         false => start().await,
     };
-    let observed = run::run(home, setup, name, servers).await?;
+    let observed = run::run(sandbox, setup, name, servers).await?;
     Ok(compare(&Trace::of(setup), &observed))
 }
 
@@ -90,7 +90,7 @@ fn begin(query: Query) -> CellResult {
         pause: query.params.pause.to_string(),
         query: query.print(),
         stored: stored_name(model.stored),
-        headline: model.headline().word().into(),
+        headline: model.class().word().into(),
         runs: Vec::new(),
         lengths: Vec::new(),
     }

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::browser::now;
 use super::slices::Slices;
 
-/// How long what is wanted has to stay as it is for a task to be begun, in milliseconds: not every
+/// The debounce time of the input, in milliseconds: not every
 /// position of a slider needs one.
 const SETTLED: u32 = 150;
 /// How many steps of runs are taken at a time: a fraction of a millisecond's worth.
@@ -14,16 +14,16 @@ const STEPS: u64 = 250;
 /// How often what is known is shown, in milliseconds.
 const LOOK: f64 = 300.0;
 
-/// A computation that can be gone on with at any time.
+/// A computation that can be suspended and resumed.
 pub trait Task: 'static {
     /// What it is about.
-    type Wanted: Clone + PartialEq + Send + Sync + 'static;
+    type Input: Clone + PartialEq + Send + Sync + 'static;
 
-    /// Begins with what is wanted.
-    fn begin(wanted: &Self::Wanted) -> Self;
+    /// Starts with an input.
+    fn begin(input: &Self::Input) -> Self;
 
-    /// Turns to something else that is wanted, if what is known is of use for that; or else false.
-    fn turn_to(&mut self, _wanted: &Self::Wanted) -> bool {
+    /// Reuses the results so far for a new input. Returns false if they are of no use for it.
+    fn reuse_for(&mut self, _wanted: &Self::Input) -> bool {
         false
     }
 
@@ -31,16 +31,16 @@ pub trait Task: 'static {
     fn advance(&mut self, steps: u64) -> bool;
 
     /// Which part of it is done, from 0 to 1.
-    fn part(&self) -> f64;
+    fn progress(&self) -> f64;
 }
 
 /// How far a task is.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Stage {
+pub enum TaskState {
     /// Under way, and likely to be over before anybody has looked.
     Begun,
     /// Under way: so much of it is done, from 0 to 1.
-    Under(f64),
+    Running(f64),
     /// Somebody has stopped it.
     Stopped,
     /// Over.
@@ -50,14 +50,14 @@ pub enum Stage {
 /// A task, and what is known from it.
 pub struct Background<J: Task> {
     /// How far it is.
-    pub stage: RwSignal<Stage>,
+    pub stage: RwSignal<TaskState>,
     /// Rises whenever more is known.
-    pub news: RwSignal<u32>,
-    /// Whether what is known is about something that is not wanted any more.
-    pub is_behind: RwSignal<bool>,
-    wanted: Signal<Option<J::Wanted>>,
+    pub revision: RwSignal<u32>,
+    /// Whether the results are for an earlier input.
+    pub is_stale: RwSignal<bool>,
+    input: Signal<Option<J::Input>>,
     /// The task, and what it is about.
-    task: StoredValue<Option<(J, J::Wanted)>, LocalStorage>,
+    task: StoredValue<Option<(J, J::Input)>, LocalStorage>,
     slices: StoredValue<Option<Slices>, LocalStorage>,
     waiting: StoredValue<Option<Timeout>, LocalStorage>,
     looked: StoredValue<f64>,
@@ -72,13 +72,13 @@ impl<J: Task> Clone for Background<J> {
 impl<J: Task> Copy for Background<J> {}
 
 impl<J: Task> Background<J> {
-    /// The work on whatever is wanted, as long as its place is open.
-    pub fn new(wanted: Signal<Option<J::Wanted>>, is_open: Signal<bool>) -> Self {
+    /// Follows an input, as long as its section is open.
+    pub fn new(input: Signal<Option<J::Input>>, is_open: Signal<bool>) -> Self {
         let work = Background {
-            stage: RwSignal::new(Stage::Begun),
-            news: RwSignal::new(0),
-            is_behind: RwSignal::new(false),
-            wanted,
+            stage: RwSignal::new(TaskState::Begun),
+            revision: RwSignal::new(0),
+            is_stale: RwSignal::new(false),
+            input,
             task: StoredValue::new_local(None),
             slices: StoredValue::new_local(None),
             waiting: StoredValue::new_local(None),
@@ -87,9 +87,9 @@ impl<J: Task> Background<J> {
         // The first HTML has the whole answer.
         #[cfg(feature = "ssr")]
         work.finish();
-        Effect::new(move |_| match wanted.get() {
-            Some(wanted) if is_open.get() => work.see_to(&wanted),
-            _ => work.rest(),
+        Effect::new(move |_| match input.get() {
+            Some(input) if is_open.get() => work.run(&input),
+            _ => work.suspend(),
         });
         work
     }
@@ -97,49 +97,51 @@ impl<J: Task> Background<J> {
     /// Does all of it at once.
     #[cfg(feature = "ssr")]
     fn finish(self) {
-        if let Some(wanted) = self.wanted.get_untracked() {
-            let mut task = J::begin(&wanted);
+        if let Some(input) = self.input.get_untracked() {
+            let mut task = J::begin(&input);
             while task.advance(u64::MAX) {}
-            self.task.set_value(Some((task, wanted)));
-            self.stage.set(Stage::Done);
+            self.task.set_value(Some((task, input)));
+            self.stage.set(TaskState::Done);
         }
     }
 
     /// What is to be said of the task as it stands, if there is one.
     pub fn with<T>(self, say: impl FnOnce(&J) -> T) -> Option<T> {
-        self.news.track();
+        self.revision.track();
         self.task.with_value(|task| task.as_ref().map(|(task, _)| say(task)))
     }
 
     /// The same, unless the task is about something that is not wanted any more.
     pub fn with_present<T>(self, say: impl FnOnce(&J) -> T) -> Option<T> {
-        if self.is_behind.get() { None } else { self.with(say) }
+        if self.is_stale.get() { None } else { self.with(say) }
     }
 
     /// Stops, with what is known.
     pub fn stop(self) {
-        self.rest();
-        self.stage.set(Stage::Stopped);
-        self.look();
+        self.suspend();
+        self.stage.set(TaskState::Stopped);
+        self.publish();
     }
 
     /// Goes on with what is not known yet of what is wanted now.
-    pub fn go_on(self) {
-        self.rest();
-        match self.wanted.get_untracked() {
-            Some(wanted) if self.turn_to(&wanted) == Some(true) => {
-                self.tell();
+    pub fn resume(self) {
+        self.suspend();
+        match self.input.get_untracked() {
+            Some(input) if self.reuse_for(&input) == Some(true) => {
+                self.report_progress();
                 self.proceed();
             }
             _ => self.begin(),
         }
     }
 
-    /// Sees to something that is wanted, which may be known already.
-    fn see_to(self, wanted: &J::Wanted) {
-        self.rest();
-        let settled = match self.turn_to(wanted) {
-            Some(true) if self.stage.get_untracked() == Stage::Stopped => return self.look(),
+    /// Computes the result for an input, unless it is known already.
+    fn run(self, input: &J::Input) {
+        self.suspend();
+        let settled = match self.reuse_for(input) {
+            Some(true) if self.stage.get_untracked() == TaskState::Stopped => {
+                return self.publish();
+            }
             Some(true) => return self.proceed(),
             Some(false) => SETTLED,
             // The first one is wanted at once.
@@ -149,33 +151,33 @@ impl<J: Task> Background<J> {
     }
 
     /// Whether the task, if there is one, is about what is wanted now.
-    fn turn_to(self, wanted: &J::Wanted) -> Option<bool> {
+    fn reuse_for(self, input: &J::Input) -> Option<bool> {
         let turned = self.task.try_update_value(|task| {
             let (task, topic) = task.as_mut()?;
-            let is_about_it = topic == wanted || task.turn_to(wanted);
+            let is_about_it = topic == input || task.reuse_for(input);
             if is_about_it {
-                topic.clone_from(wanted);
+                topic.clone_from(input);
             }
             Some(is_about_it)
         });
         let turned = turned.flatten();
-        self.is_behind.set(turned == Some(false));
+        self.is_stale.set(turned == Some(false));
         turned
     }
 
     fn begin(self) {
-        let Some(wanted) = self.wanted.get_untracked() else {
+        let Some(input) = self.input.get_untracked() else {
             return;
         };
-        self.task.set_value(Some((J::begin(&wanted), wanted)));
-        self.is_behind.set(false);
-        self.stage.set(Stage::Begun);
-        self.look();
+        self.task.set_value(Some((J::begin(&input), input)));
+        self.is_stale.set(false);
+        self.stage.set(TaskState::Begun);
+        self.publish();
         self.proceed();
     }
 
     /// Does nothing until it is told to go on.
-    fn rest(self) {
+    fn suspend(self) {
         self.slices.set_value(None);
         self.waiting.set_value(None);
     }
@@ -190,27 +192,27 @@ impl<J: Task> Background<J> {
         let is_more = advanced.flatten().unwrap_or_default();
         if !is_more {
             // What has been over is not read out once more.
-            if self.stage.get_untracked() != Stage::Done {
-                self.stage.set(Stage::Done);
+            if self.stage.get_untracked() != TaskState::Done {
+                self.stage.set(TaskState::Done);
             }
-            self.look();
+            self.publish();
         } else if now() - self.looked.get_value() > LOOK {
-            self.tell();
-            self.look();
+            self.report_progress();
+            self.publish();
         }
         is_more
     }
 
     /// Tells how far it is.
-    fn tell(self) {
-        let part = untrack(|| self.with(J::part));
-        self.stage.set(Stage::Under(part.unwrap_or_default()));
+    fn report_progress(self) {
+        let progress = untrack(|| self.with(J::progress));
+        self.stage.set(TaskState::Running(progress.unwrap_or_default()));
     }
 
-    /// Has what is known looked at.
-    fn look(self) {
+    /// Notifies the views of new results.
+    fn publish(self) {
         self.looked.set_value(now());
-        self.news.update(|news| *news += 1);
+        self.revision.update(|revision| *revision += 1);
     }
 }
 
@@ -218,16 +220,16 @@ impl<J: Task> Background<J> {
 #[component]
 pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoView {
     let stage = work.stage;
-    let is_stopped = Memo::new(move |_| stage.get() == Stage::Stopped);
-    let is_under = Memo::new(move |_| matches!(stage.get(), Stage::Under(_)));
-    let press = move |_| if is_stopped.get_untracked() { work.go_on() } else { work.stop() };
+    let is_stopped = Memo::new(move |_| stage.get() == TaskState::Stopped);
+    let is_running = Memo::new(move |_| matches!(stage.get(), TaskState::Running(_)));
+    let press = move |_| if is_stopped.get_untracked() { work.resume() } else { work.stop() };
     view! {
-        <Show when=move || is_under.get() || is_stopped.get()>
+        <Show when=move || is_running.get() || is_stopped.get()>
             <button class="txt line" on:click=press>
                 {move || if is_stopped.get() { "Go on" } else { "Stop" }}
             </button>
         </Show>
-        <Show when=move || is_under.get()>
+        <Show when=move || is_running.get()>
             <Bar stage label />
         </Show>
         <Show when=move || is_stopped.get()>"Stopped. What is shown is not final."</Show>
@@ -236,7 +238,8 @@ pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoV
 
 /// How much of a task is done.
 #[component]
-pub fn Bar(stage: RwSignal<Stage>, label: &'static str) -> impl IntoView {
-    let part = move || if let Stage::Under(part) = stage.get() { part } else { 0.0 };
-    view! { <progress max="1" prop:value=part aria-label=label></progress> }
+pub fn Bar(stage: RwSignal<TaskState>, label: &'static str) -> impl IntoView {
+    let progress =
+        move || if let TaskState::Running(progress) = stage.get() { progress } else { 0.0 };
+    view! { <progress max="1" prop:value=progress aria-label=label></progress> }
 }

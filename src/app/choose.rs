@@ -49,9 +49,9 @@ pub fn Choose(page: Page) -> impl IntoView {
         Some(["?", &query.print()].concat())
     };
     let says = RwSignal::new(String::new());
-    let harm = Harm::ALL.iter().map(|it| (it.word(), it.says())).collect::<Words>();
-    let have = Have::ALL.iter().map(|it| (it.word(), it.says())).collect::<Words>();
-    let target = Target::ALL.iter().map(|it| (it.word(), it.says())).collect::<Words>();
+    let harm = Harm::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
+    let have = Have::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
+    let target = Target::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
     let set = move |set: fn(&mut System, &str)| {
         move |word: String| system.update(|system| set(system, &word))
     };
@@ -89,14 +89,14 @@ pub fn Choose(page: Page) -> impl IntoView {
 }
 
 /// What can be chosen: the word for it, and how the sentence says it.
-type Words = Vec<(&'static str, &'static str)>;
+type Options = Vec<(&'static str, &'static str)>;
 
 /// A word of the sentence.
 #[component]
 fn Pick(
     name: &'static str,
     label: &'static str,
-    words: Words,
+    words: Options,
     now: impl Fn() -> &'static str + Copy + Send + Sync + 'static,
     set: impl Fn(String) + 'static,
 ) -> impl IntoView {

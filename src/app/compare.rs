@@ -158,7 +158,7 @@ fn both(page: Page, scene: &Arc<Scene>, shown: Option<Against>) -> impl IntoView
         view! { " Below (" {name} "): " <b class:no=verdict.is_bad>{verdict.title}</b> }
     });
     let above = scene.verdict.clone();
-    below.map(|below| view! { "Above: " <b class:no=above.is_bad>{above.says}</b> {below} })
+    below.map(|below| view! { "Above: " <b class:no=above.is_bad>{above.title}</b> {below} })
 }
 
 /// When the two runs begin to differ, and how.

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 
-use super::browser;
 use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
 use crate::link::{Kind, faults};

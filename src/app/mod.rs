@@ -71,7 +71,7 @@ pub(crate) fn Figure(
     let page = open(&query, Place::Embedded);
     let headline = move || match page.question() {
         Some(_) => None,
-        None => Some(page.scene.get().run.trace.outcome.headline().word()),
+        None => Some(page.scene.get().run.trace.outcome.class().word()),
     };
     let answer = move || {
         let asked = page.asked.get()?;

@@ -50,7 +50,7 @@ fn Whole(page: Page) -> impl IntoView {
     let has_length = move || (schema::PAUSE.matters)(&page.query.get().params);
     let reads_show = move || {
         let params = page.query.get().params;
-        params.mark && params.storage == Policy::Fencing
+        params.fence_reads && params.storage == Policy::Fencing
     };
     // Some services round it.
     let granted = move || {

@@ -8,7 +8,7 @@ use crate::explore::table::{best_check, check_word, rows, settings};
 use crate::link::Query;
 use crate::show::phrases::seconds;
 use crate::show::words::{capital, class_meaning, class_name, scenario_name, service_name};
-use crate::sim::{Headline, Outcome, Params, Policy, Scenario, ServiceKind};
+use crate::sim::{Outcome, OutcomeClass, Params, Policy, Scenario, ServiceKind};
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [
@@ -66,7 +66,7 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         if settled.params.storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
-        let class = Outcome::of(settled.setup()).headline();
+        let class = Outcome::of(settled.setup()).class();
         used.push(class);
         let with = if storage == Policy::Any { word.into() } else { format!("with {word}") };
         let label = format!("{}, {with}: {}", service_name(service), class_name(class));
@@ -94,7 +94,7 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         let with = check_word(second(service, params, check));
         view! { <th class="k" scope="col">"no check"</th> <th class="k" scope="col">{with}</th> }
     });
-    let key = Headline::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
+    let key = OutcomeClass::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
         view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
     });
     view! {

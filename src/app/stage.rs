@@ -88,7 +88,7 @@ fn RemedyButton(page: Page) -> impl IntoView {
         Some((x, y, _)) => format!("left: {}px; top: {}px", x as i32, y as i32 - 12),
         None => String::new(),
     };
-    let press = move |_| page.change(Change::Step, |params| params.mark = true);
+    let press = move |_| page.change(Change::Step, |params| params.fence_reads = true);
     view! {
         <button
             class="servers remedy"

@@ -11,7 +11,7 @@ use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
-    Badness, Bounds, Findings, Kinds, Search, SearchSummary, runs,
+    Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
 };
 use lock_simulator::link::Query;
 use lock_simulator::show::{Scene, Theme, export, file, phrases, words};
@@ -59,10 +59,10 @@ enum Command {
         #[command(flatten)]
         link: Link,
         /// What to look for.
-        #[arg(long, value_parser = violations(), default_value = Bounds::default().bad.word())]
-        bad: Badness,
+        #[arg(long, value_parser = violations(), default_value = Bounds::default().violation.word())]
+        bad: Violation,
         /// How many faults to add at most, from 0 to 4.
-        #[arg(long, value_parser = Bounds::read_most, default_value_t = Bounds::default().most)]
+        #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
         /// Which faults to add, or none. There are also lose, back and split.
         #[arg(
@@ -104,7 +104,7 @@ fn main() -> ExitCode {
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => limits(&link.query, format),
         Command::Search { link, bad, faults, kinds, format } => {
-            search(&link.query, Bounds { bad, most: faults, kinds }, format)
+            search(&link.query, Bounds { violation: bad, max_faults: faults, kinds }, format)
         }
     };
     match writeln!(io::stdout(), "{}", output.trim_end()) {
@@ -130,9 +130,10 @@ fn parse_link(link: &str) -> Result<Query, String> {
     if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
 
-fn violations() -> impl TypedValueParser<Value = Badness> {
-    let values = Badness::ALL.iter().map(|bad| PossibleValue::new(bad.word()).help(bad.in_words()));
-    PossibleValuesParser::new(values).try_map(|word| Bounds::read_bad(&word))
+fn violations() -> impl TypedValueParser<Value = Violation> {
+    let values =
+        Violation::ALL.iter().map(|bad| PossibleValue::new(bad.word()).help(bad.in_words()));
+    PossibleValuesParser::new(values).try_map(|word| Bounds::read_violation(&word))
 }
 
 fn run(query: &Query, format: RunFormat) -> String {
@@ -202,7 +203,7 @@ fn search(query: &Query, bounds: Bounds, format: Format) -> String {
             plain(&format!(
                 "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
                 summary.asked,
-                bounds.bad.in_words(),
+                bounds.violation.in_words(),
                 summary.answer.in_words(),
                 summary.words
             ))
@@ -210,7 +211,7 @@ fn search(query: &Query, bounds: Bounds, format: Format) -> String {
         Format::Json => {
             let json = json!({
                 "query": query.print(),
-                "bad": bounds.bad.word(),
+                "bad": bounds.violation.word(),
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),

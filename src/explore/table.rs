@@ -32,5 +32,5 @@ pub fn best_check(params: &Params) -> Policy {
 /// service allows it, this storage. The view is the default one.
 pub fn settings(query: &Query, service: ServiceKind, scenario: Scenario, storage: Policy) -> Query {
     let params = Params { service, scenario, storage, ..query.params };
-    Query { params, ..Query::default() }.settled()
+    Query::from(params).settled()
 }

@@ -8,7 +8,7 @@
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
 use crate::sim::{
-    Anchor, ClientId, Direction, Fault, FaultKind, FaultList, Params, ServerId, Start, Time, Way,
+    Anchor, ClientId, Direction, Fault, FaultKind, FaultList, Params, Route, ServerId, Start, Time,
 };
 
 use super::value::parse_seconds;
@@ -96,9 +96,9 @@ fn parse_fault(entry: &str) -> Option<Fault> {
             let (client, way) = way(here, there)?;
             FaultKind::Delay { client, way, by: None }
         }
-        (CUT, Some(client), SERVICE) => FaultKind::Cut { client, server: None, length },
+        (CUT, Some(client), SERVICE) => FaultKind::Partition { client, server: None, length },
         (CUT, Some(client), there) => {
-            FaultKind::Cut { client, server: Some(server(there)?), length }
+            FaultKind::Partition { client, server: Some(server(there)?), length }
         }
         (JUMP, None, "") => FaultKind::Jump { server: server(here)?, by: length? },
         (JUMP, Some(client), "") => {
@@ -115,13 +115,13 @@ fn parse_fault(entry: &str) -> Option<Fault> {
 }
 
 /// The way of a message from one end to the other, and its client.
-fn way(from: &str, to: &str) -> Option<(ClientId, Way)> {
+fn way(from: &str, to: &str) -> Option<(ClientId, Route)> {
     let servers = |end: &str| if end == SERVICE { Some(None) } else { server(end).map(Some) };
     match (client(from), client(to)) {
-        (Some(client), None) if to == STORAGE => Some((client, Way::ToStorage)),
-        (Some(client), None) => Some((client, Way::ToService(servers(to)?))),
-        (None, Some(client)) if from == STORAGE => Some((client, Way::FromStorage)),
-        (None, Some(client)) => Some((client, Way::FromService(servers(from)?))),
+        (Some(client), None) if to == STORAGE => Some((client, Route::ToStorage)),
+        (Some(client), None) => Some((client, Route::ToService(servers(to)?))),
+        (None, Some(client)) if from == STORAGE => Some((client, Route::FromStorage)),
+        (None, Some(client)) => Some((client, Route::FromService(servers(from)?))),
         (Some(_), Some(_)) | (None, None) => None,
     }
 }
@@ -145,7 +145,7 @@ fn whose(kind: &FaultKind) -> ClientId {
         FaultKind::Pause { client, .. }
         | FaultKind::Crash { client }
         | FaultKind::Delay { client, .. }
-        | FaultKind::Cut { client, .. }
+        | FaultKind::Partition { client, .. }
         | FaultKind::SetClock { client, .. }
         | FaultKind::Split { client, .. } => client,
         FaultKind::Jump { .. } | FaultKind::ServerCrash { .. } | FaultKind::Failover => ClientId::A,
@@ -195,14 +195,16 @@ fn write(fault: &Fault, letters: usize) -> String {
         FaultKind::Crash { client } => (CRASH, client.to_string(), None),
         FaultKind::Delay { client, way, by } => {
             let place = match way {
-                Way::ToStorage => link(client, cut(STORAGE)),
-                Way::FromStorage => back(cut(STORAGE), client),
-                Way::ToService(server) => link(client, &end(server)),
-                Way::FromService(server) => back(&end(server), client),
+                Route::ToStorage => link(client, cut(STORAGE)),
+                Route::FromStorage => back(cut(STORAGE), client),
+                Route::ToService(server) => link(client, &end(server)),
+                Route::FromService(server) => back(&end(server), client),
             };
             (if by.is_some() { DELAY } else { LOSE }, place, by)
         }
-        FaultKind::Cut { client, server, length } => (CUT, link(client, &end(server)), length),
+        FaultKind::Partition { client, server, length } => {
+            (CUT, link(client, &end(server)), length)
+        }
         FaultKind::Jump { server, by } => (JUMP, name(server), Some(by)),
         FaultKind::ServerCrash { server, down } => (CRASH, name(server), down),
         FaultKind::SetClock { client, to: Direction::Ahead, by } => {

@@ -5,8 +5,9 @@ use std::ops::RangeInclusive;
 use super::value::{Kind, Value};
 use super::{Query, ThemeChoice};
 use crate::sim::{
-    Care, ClockSetting, Duration, Extension, Failover, JobOfA, LeaseClock, Params, Policy, Ppm,
-    Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption, TokenSource, limits,
+    ClockSetting, Duration, Failover, JobOfA, LeaseClock, Params, Policy, Ppm, ReleaseMode,
+    RenewMode, Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption, TokenSource,
+    limits,
 };
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
@@ -109,7 +110,7 @@ keys! {
         "What the storage checks before it saves: nothing, fencing tokens, versions, or lock values.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
     MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
-        |params| params.storage == Policy::Fencing, params.mark, Value::Switch, Value::switch;
+        |params| params.storage == Policy::Fencing, params.fence_reads, Value::Switch, Value::switch;
     LEASE "lease": Kind::Seconds(limits::LEASE), "How long a lease lasts, in seconds.",
         always, params.lease, Value::Length, Value::length;
     PAUSE "pause": Kind::Seconds(limits::PAUSE), "How long the fault of the scenario lasts, in seconds.",
@@ -120,9 +121,9 @@ keys! {
     CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
     OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
-        always, params.obey, Value::Switch, Value::switch;
+        always, params.abort_on_lease_loss, Value::Switch, Value::switch;
     AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write.",
-        always, params.again, Value::Switch, Value::switch;
+        always, params.retry_job, Value::Switch, Value::switch;
     WORK "work": Kind::Seconds(limits::WORK), "How long clients work between reading and writing, in seconds.",
         always, params.work, Value::Length, Value::length;
     CLIENTS "clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
@@ -152,11 +153,11 @@ keys! {
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Length, Value::length;
     TOKEN "token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
         |params| params.has_option(ServiceOption::Token), params.token, word(TokenSource::word), from_word(TokenSource::from_word);
-    RELEASE "release": Kind::Choice(Care::WORDS), "How clients of Redis release the lock: `safe` deletes the key only if it is still their own.",
-        |params| params.has_option(ServiceOption::Release), params.release, word(Care::word), from_word(Care::from_word);
-    EXTEND "extend": Kind::Choice(Extension::WORDS),
+    RELEASE "release": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis release the lock: `safe` deletes the key only if it is still their own.",
+        |params| params.has_option(ServiceOption::Release), params.release, word(ReleaseMode::word), from_word(ReleaseMode::from_word);
+    EXTEND "extend": Kind::Choice(RenewMode::WORDS),
         "What a Redis client does when it renews a key that it no longer owns. safe: nothing. naive: it sets the key again if it is gone. blind: it extends the key, whoever owns it.",
-        |params| params.has_option(ServiceOption::Extend), params.extend, word(Extension::word), from_word(Extension::from_word);
+        |params| params.has_option(ServiceOption::Extend), params.extend, word(RenewMode::word), from_word(RenewMode::from_word);
     RECHECK "recheck": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag": Kind::Millis(limits::LAG),

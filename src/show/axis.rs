@@ -14,7 +14,7 @@ const WORTH_TEARING: f64 = 1.6;
 /// Time from left to right, from the beginning of a run to a little after its end.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeAxis {
-    pieces: Vec<Piece>,
+    pieces: Vec<Segment>,
     width: f64,
     /// How many pixels a second takes where time is not torn.
     scale: f64,
@@ -22,7 +22,7 @@ pub struct TimeAxis {
 
 /// A part of the axis. Times are in seconds, places in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Piece {
+struct Segment {
     from: f64,
     to: f64,
     left: f64,
@@ -78,12 +78,12 @@ impl TimeAxis {
         let (mut pieces, mut at, mut left) = (Vec::new(), 0.0, 0.0);
         for &(from, to) in tears {
             let right = left + (from - at) * scale;
-            pieces.push(Piece { from: at, to: from, left, right, is_torn: false });
-            pieces.push(Piece { from, to, left: right, right: right + TEAR, is_torn: true });
+            pieces.push(Segment { from: at, to: from, left, right, is_torn: false });
+            pieces.push(Segment { from, to, left: right, right: right + TEAR, is_torn: true });
             (at, left) = (to, right + TEAR);
         }
         let to = at + (width - left).max(1.0) / scale;
-        pieces.push(Piece { from: at, to, left, right: width, is_torn: false });
+        pieces.push(Segment { from: at, to, left, right: width, is_torn: false });
         TimeAxis { pieces, width, scale }
     }
 

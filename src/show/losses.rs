@@ -1,27 +1,27 @@
 //! Finds the lengths of a fault with which a run loses data.
 
-use super::run::{NEVER, Stretch};
-use crate::sim::{Boundaries, Duration, Headline, Outcome, Params, Setup, Time, limits};
+use super::run::{Interval, NEVER};
+use crate::sim::{Boundaries, Duration, Outcome, OutcomeClass, Params, Setup, Time, limits};
 
 /// Into how many parts the lengths are divided at first.
 const PARTS: u64 = 64;
 
 /// The lengths of A's fault with which data is lost, as stretches of time from its beginning. The
 /// last one is open if data is lost with every longer fault that was tried.
-pub fn losses(params: &Params) -> Vec<Stretch> {
+pub fn losses(params: &Params) -> Vec<Interval> {
     // With a fault that is longer than three leases, nothing new happens.
     let most = params.profile().granted_lease * 3 + params.work + Duration::from_secs(5);
     let most = most.min(*limits::PAUSE.end());
     let mut search = Boundaries::new(Duration::ZERO, most, PARTS);
     while let Some(pause) = search.next_value() {
         let setup = Setup::new(Params { pause, ..*params });
-        search.record(setup.map_or(Headline::Safe, |setup| Outcome::of(setup).headline()));
+        search.record(setup.map_or(OutcomeClass::Safe, |setup| Outcome::of(setup).class()));
     }
-    let mut losses: Vec<Stretch> = Vec::new();
+    let mut losses: Vec<Interval> = Vec::new();
     for boundary in search.found() {
         let at = Time::ZERO + boundary.from;
-        if boundary.headline == Headline::Corrupted {
-            losses.push(Stretch { from: at, to: NEVER });
+        if boundary.class == OutcomeClass::Corrupted {
+            losses.push(Interval { from: at, to: NEVER });
         } else if let Some(open) = losses.last_mut().filter(|loss| loss.to == NEVER) {
             open.to = at;
         }

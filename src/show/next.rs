@@ -2,7 +2,7 @@
 
 use super::phrases::{number, owners, seconds};
 use super::run::Run;
-use crate::sim::{ClientId, Duration, Headline, Params, Policy, Scenario, ServiceKind, Setup};
+use crate::sim::{ClientId, Duration, OutcomeClass, Params, Policy, Scenario, ServiceKind, Setup};
 
 /// A button below the verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,7 +38,7 @@ pub fn next(run: &Run) -> Next {
     let is_refused = run.first_late_refusal().is_some() || run.conflict().is_some();
     let is_fenced = params.storage == Policy::Fencing;
     let is_checked = params.storage != Policy::Any;
-    if params.scenario == Scenario::Pause && is_fenced && !params.mark {
+    if params.scenario == Scenario::Pause && is_fenced && !params.fence_reads {
         if is_refused && params.pause > SHORT {
             let sooner = Params { pause: SHORT, ..*params };
             if is_harmless(sooner) {
@@ -55,9 +55,9 @@ pub fn next(run: &Run) -> Next {
         }
     }
     let usual = usual(params);
-    if run.double.is_some() && params.scenario != Scenario::ClockJump {
+    if run.lease_overlap.is_some() && params.scenario != Scenario::ClockJump {
         let etcd = Params { service: ServiceKind::Etcd, storage: Policy::Any, ..*params };
-        if try_out(etcd).is_some_and(|run| run.trace.outcome.headline() == Headline::Safe) {
+        if try_out(etcd).is_some_and(|run| run.trace.outcome.class() == OutcomeClass::Safe) {
             return begin("And with etcd?", "it remembers the lock", etcd);
         }
     }
@@ -139,9 +139,9 @@ fn remedy(run: &Run) -> Next {
     let params = run.setup().params();
     let losers = run.losers();
     let is_fenced = params.storage == Policy::Fencing;
-    let fencing = Params { storage: Policy::Fencing, mark: false, ..*params };
-    let marked = Params { storage: Policy::Fencing, mark: true, ..*params };
-    let versions = Params { storage: Policy::Conditional, mark: false, ..*params };
+    let fencing = Params { storage: Policy::Fencing, fence_reads: false, ..*params };
+    let marked = Params { storage: Policy::Fencing, fence_reads: true, ..*params };
+    let versions = Params { storage: Policy::Conditional, fence_reads: false, ..*params };
     let mut remedies = vec![("check versions", versions)];
     if params.has_tokens() {
         let reads = if is_fenced {
@@ -156,7 +156,8 @@ fn remedy(run: &Run) -> Next {
         remedies.iter().filter_map(|(how, remedy)| Some((*how, *remedy, try_out(*remedy)?)));
     let safe: Vec<(&str, Params, Run)> =
         tried.filter(|(_, _, run)| run.losers().is_empty()).collect();
-    if is_fenced && let Some((how, gap, _)) = safe.iter().find(|(_, remedy, _)| remedy.mark) {
+    if is_fenced && let Some((how, gap, _)) = safe.iter().find(|(_, remedy, _)| remedy.fence_reads)
+    {
         // Tokens are on, and data is lost all the same: this is about the gap, not about one
         // client.
         return Next {

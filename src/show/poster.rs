@@ -17,7 +17,7 @@ const MARGIN: f64 = 32.0;
 /// Everything that is said of a run, as one picture.
 pub fn poster(scene: &Scene, link: &str) -> Picture {
     let run = scene.still(WIDTH);
-    let mut words = Column { y: MARGIN + 12.0, shapes: Vec::new() };
+    let mut words = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
     words.write(&sentence(&scene.run), 22, true, Ink::Ink);
     let top = words.y + 4.0;
     let picture = run.shapes.iter().map(|shape| shape.moved((MARGIN, top)));
@@ -46,13 +46,13 @@ pub fn poster(scene: &Scene, link: &str) -> Picture {
 }
 
 /// Lines of text, one below the other.
-struct Column {
+struct TextColumn {
     /// The middle of the next line.
     y: f64,
     shapes: Vec<Shape>,
 }
 
-impl Column {
+impl TextColumn {
     /// Writes as many lines as the words need. A word that is too long for a line is cut in two.
     fn write(&mut self, words: &str, size: i32, is_bold: bool, ink: Ink) {
         let fits = |line: &str| width(line, size, is_bold) <= WIDTH;

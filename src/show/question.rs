@@ -121,7 +121,7 @@ impl Question {
         });
         let holder = run.turns.iter().find(|turn| turn.span.contains(now));
         let right = holder.map_or(Answer::Nobody, |turn| Answer::Client(turn.client));
-        let is_mistaken = |client: &&super::run::Client| {
+        let is_mistaken = |client: &&super::run::ClientAttempt| {
             client.lost.is_some_and(|lost| lost <= now) && now <= client.done
         };
         let mistaken = run.tries().filter(is_mistaken);
@@ -168,7 +168,7 @@ fn without_lock(mut run: Run, from: Time) -> Run {
         client.lost = None;
         client.turn = client.turn.filter(|&turn| turn < run.turns.len());
     }
-    run.double = None;
+    run.lease_overlap = None;
     run
 }
 

@@ -4,7 +4,7 @@ use super::losses::losses;
 use super::next::{Action, Next, again, next};
 use super::picture::{Form, Handle, Picture, View, draw, handles, has_same_clients};
 use super::question::Question;
-use super::run::{Run, Stretch};
+use super::run::{Interval, Run};
 use super::story::{Moment, Story};
 use super::verdict::{Verdict, verdict};
 use super::{TimeAxis, axis};
@@ -21,7 +21,7 @@ pub struct Scene {
     /// What one can do next.
     pub next: Next,
     /// With which lengths of its fault the run loses data.
-    pub losses: Vec<Stretch>,
+    pub losses: Vec<Interval>,
     /// The run that it is compared with.
     pub other: Option<Run>,
     /// Where it is shown.
@@ -122,7 +122,7 @@ impl Scene {
         let params = self.run.setup().params();
         let losses = self.losses_at(shown.held);
         let has_remedy = params.storage == Policy::Fencing
-            && !params.mark
+            && !params.fence_reads
             && !self.verdict.is_bad
             && shown.held.is_none()
             && !losses.is_empty();
@@ -157,13 +157,13 @@ impl Scene {
     }
 
     /// The moments of the run at which data is lost if the fault ends there.
-    fn losses_at(&self, held: Option<&Held>) -> Vec<Stretch> {
+    fn losses_at(&self, held: Option<&Held>) -> Vec<Interval> {
         let pulled = held.map(|held| held.handle).filter(Handle::is_fault);
         let fault = pulled.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
         let Some(begin) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
             return Vec::new();
         };
-        let shift = |loss: &Stretch| Stretch { from: loss.from + begin, to: loss.to + begin };
+        let shift = |loss: &Interval| Interval { from: loss.from + begin, to: loss.to + begin };
         self.losses.iter().map(shift).collect()
     }
 

@@ -8,7 +8,7 @@ use crate::sim::{ClientId, Time};
 /// Who has the lock, who only thinks so, and whose data is stored.
 pub fn status(run: &Run, at: Time) -> String {
     let holder = run.turns.iter().find(|turn| turn.span.contains(at)).map(|turn| turn.client);
-    let thinks = |client: &&super::run::Client| {
+    let thinks = |client: &&super::run::ClientAttempt| {
         let has_got = client.got.is_some_and(|got| got <= at);
         Some(client.id) != holder && has_got && at < client.done
     };

@@ -1,6 +1,6 @@
 //! Finds the values of one setting at which a run begins to end differently.
 
-use super::outcome::Headline;
+use super::outcome::OutcomeClass;
 use super::time::Duration;
 
 /// How exactly a boundary is found.
@@ -12,7 +12,7 @@ pub struct Boundary {
     /// The first value with which it does, in whole milliseconds unless it is the least one.
     pub from: Duration,
     /// How the run ends with this value, and with those up to the next boundary.
-    pub headline: Headline,
+    pub class: OutcomeClass,
 }
 
 /// A search for all boundaries between two values, by sampling and bisection.
@@ -30,7 +30,7 @@ pub struct Boundaries {
     /// The number of the sample that was tried last.
     sample: u64,
     /// How the run ends with that sample.
-    at_sample: Headline,
+    at_sample: OutcomeClass,
     /// The greatest value up to which the run is known to end as after the last boundary.
     same: Duration,
     /// While a boundary is being narrowed down: a greater value with which the run ends in another
@@ -47,7 +47,7 @@ impl Boundaries {
             most,
             parts,
             sample: 0,
-            at_sample: Headline::Safe,
+            at_sample: OutcomeClass::Safe,
             same: least,
             other: None,
             found: Vec::new(),
@@ -66,29 +66,29 @@ impl Boundaries {
     }
 
     /// Takes how the run ends with the value that [`next_value`](Boundaries::next_value) names.
-    pub fn record(&mut self, headline: Headline) {
+    pub fn record(&mut self, class: OutcomeClass) {
         let Some(value) = self.next_value() else {
             return;
         };
         let Some(last) = self.found.last().copied() else {
-            self.found.push(Boundary { from: value, headline });
+            self.found.push(Boundary { from: value, class });
             return;
         };
         if self.other.is_none() {
             self.sample += 1;
-            self.at_sample = headline;
+            self.at_sample = class;
         }
-        if headline == last.headline {
+        if class == last.class {
             self.same = value;
         } else {
-            self.other = Some(Boundary { from: value, headline });
+            self.other = Some(Boundary { from: value, class });
         }
         // There may be several changes between two samples, one soon after the other.
         while let Some(next) = self.other.filter(|other| other.from <= self.same + EXACT) {
             self.found.push(next);
             self.same = next.from;
-            self.other = (next.headline != self.at_sample)
-                .then(|| Boundary { from: self.value(self.sample), headline: self.at_sample });
+            self.other = (next.class != self.at_sample)
+                .then(|| Boundary { from: self.value(self.sample), class: self.at_sample });
             if self.other.is_none() {
                 self.same = self.value(self.sample);
             }
@@ -124,7 +124,7 @@ mod tests {
     }
 
     /// What is found between 0 and 1 s with so many parts, and how many values were tried.
-    fn find(parts: u64, ends: impl Fn(u64) -> Headline) -> (Vec<(u64, Headline)>, u32) {
+    fn find(parts: u64, ends: impl Fn(u64) -> OutcomeClass) -> (Vec<(u64, OutcomeClass)>, u32) {
         let mut search = Boundaries::new(Duration::ZERO, millis(1_000), parts);
         let mut tried = 0;
         while let Some(value) = search.next_value() {
@@ -132,15 +132,20 @@ mod tests {
             tried += 1;
         }
         let found = search.found().iter();
-        (found.map(|boundary| (boundary.from.as_millis(), boundary.headline)).collect(), tried)
+        (found.map(|boundary| (boundary.from.as_millis(), boundary.class)).collect(), tried)
     }
 
     #[test]
     fn a_boundary_is_the_first_millisecond_of_what_follows_it() {
         for first in 1..=1_000 {
             let (found, tried) =
-                find(8, |value| if value < first { Headline::Safe } else { Headline::Corrupted });
-            assert_eq!(found, [(0, Headline::Safe), (first, Headline::Corrupted)]);
+                find(
+                    8,
+                    |value| {
+                        if value < first { OutcomeClass::Safe } else { OutcomeClass::Corrupted }
+                    },
+                );
+            assert_eq!(found, [(0, OutcomeClass::Safe), (first, OutcomeClass::Corrupted)]);
             assert!(tried <= 9 + 7, "{tried} of 125 values between two samples");
         }
     }
@@ -148,16 +153,16 @@ mod tests {
     #[test]
     fn several_boundaries_between_two_samples_are_all_found() {
         let (found, _) = find(4, |value| match value {
-            0..=600 => Headline::Safe,
-            601..=602 => Headline::AtRisk,
-            603..=640 => Headline::Corrupted,
-            _ => Headline::Protected,
+            0..=600 => OutcomeClass::Safe,
+            601..=602 => OutcomeClass::AtRisk,
+            603..=640 => OutcomeClass::Corrupted,
+            _ => OutcomeClass::Protected,
         });
         let all = [
-            (0, Headline::Safe),
-            (601, Headline::AtRisk),
-            (603, Headline::Corrupted),
-            (641, Headline::Protected),
+            (0, OutcomeClass::Safe),
+            (601, OutcomeClass::AtRisk),
+            (603, OutcomeClass::Corrupted),
+            (641, OutcomeClass::Protected),
         ];
         assert_eq!(found, all);
     }
@@ -165,27 +170,29 @@ mod tests {
     #[test]
     fn the_last_boundary_before_a_sample_says_how_the_run_ends_at_the_sample() {
         let (found, _) = find(4, |value| match value {
-            100..200 | 240..260 => Headline::Corrupted,
-            _ => Headline::Safe,
+            100..200 | 240..260 => OutcomeClass::Corrupted,
+            _ => OutcomeClass::Safe,
         });
         let at_sample = found.iter().rev().find(|(from, _)| *from <= 250);
-        assert_eq!(at_sample.map(|(_, headline)| *headline), Some(Headline::Corrupted));
-        let all = [(0, Headline::Safe), (100, Headline::Corrupted), (260, Headline::Safe)];
+        assert_eq!(at_sample.map(|(_, class)| *class), Some(OutcomeClass::Corrupted));
+        let all =
+            [(0, OutcomeClass::Safe), (100, OutcomeClass::Corrupted), (260, OutcomeClass::Safe)];
         assert_eq!(found, all);
     }
 
     #[test]
     fn a_headline_that_never_changes_takes_no_more_than_the_samples() {
-        assert_eq!(find(10, |_| Headline::Safe), (vec![(0, Headline::Safe)], 11));
+        assert_eq!(find(10, |_| OutcomeClass::Safe), (vec![(0, OutcomeClass::Safe)], 11));
     }
 
     #[test]
     fn a_headline_may_come_back() {
         let (found, _) = find(20, |value| match value {
-            300..700 => Headline::Corrupted,
-            _ => Headline::Safe,
+            300..700 => OutcomeClass::Corrupted,
+            _ => OutcomeClass::Safe,
         });
-        let back = [(0, Headline::Safe), (300, Headline::Corrupted), (700, Headline::Safe)];
+        let back =
+            [(0, OutcomeClass::Safe), (300, OutcomeClass::Corrupted), (700, OutcomeClass::Safe)];
         assert_eq!(found, back);
     }
 }

@@ -126,7 +126,7 @@ choices! {
 
 choices! {
     /// How carefully a script changes a key that may be somebody else's by now.
-    Care {
+    ReleaseMode {
         /// It compares the key's value with its own first.
         Safe = "safe",
         /// It does not look.
@@ -136,7 +136,7 @@ choices! {
 
 choices! {
     /// What a renewal does with a key that is not the client's own any more.
-    Extension {
+    RenewMode {
         /// It fails.
         Safe = "safe",
         /// It sets the key anew if that is gone, and fails if it is somebody else's.

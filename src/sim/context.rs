@@ -3,9 +3,9 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use super::agenda::{Agenda, Happening, Timer};
 use super::event::{Event, EventKind, Observer};
-use super::fault::{Anchor, Fault, Start, Way};
+use super::event_queue::{EventQueue, Scheduled, Timer};
+use super::fault::{Anchor, Fault, Route, Start};
 use super::message::{Envelope, Message};
 use super::network::{MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
@@ -53,7 +53,7 @@ impl Faults {
     }
 
     /// Schedules the faults that `due` gives a time for, unless that was done before.
-    pub fn schedule(&mut self, agenda: &mut Agenda, due: impl Fn(Start) -> Option<Time>) {
+    pub fn schedule(&mut self, event_queue: &mut EventQueue, due: impl Fn(Start) -> Option<Time>) {
         for (number, fault) in self.list.iter().enumerate() {
             if self.scheduled[number] {
                 continue;
@@ -61,7 +61,7 @@ impl Faults {
             if let Some(at) = due(fault.start) {
                 self.scheduled[number] = true;
                 self.horizon = self.horizon.max(at + fault.kind.length() + AFTERMATH);
-                agenda.plan(at, Happening::FaultBegins(number));
+                event_queue.schedule(at, Scheduled::FaultBegins(number));
             }
         }
     }
@@ -78,7 +78,7 @@ pub struct Context<'a> {
     /// The source of chance.
     pub random: &'a mut Random,
     /// What is going to happen.
-    pub agenda: &'a mut Agenda,
+    pub event_queue: &'a mut EventQueue,
     /// What goes wrong.
     pub faults: &'a mut Faults,
     /// The present attempt of each client.
@@ -89,7 +89,7 @@ pub struct Context<'a> {
 
 impl Context<'_> {
     /// Tells the observer what happens now.
-    pub fn tell(&mut self, actor: Node, kind: EventKind) {
+    pub fn emit(&mut self, actor: Node, kind: EventKind) {
         let client = match (actor, kind) {
             (Node::Client(client), _) | (_, EventKind::WriteWaits { client }) => Some(client),
             (
@@ -109,7 +109,7 @@ impl Context<'_> {
             setup: self.setup,
             network: self.network,
             random: self.random,
-            agenda: self.agenda,
+            event_queue: self.event_queue,
             faults: self.faults,
             attempts: self.attempts,
             observer,
@@ -119,7 +119,7 @@ impl Context<'_> {
     /// Plans the arrival of a message. A fault can delay or lose it.
     pub fn send(&mut self, from: Node, to: Node, message: Message) {
         let envelope = Envelope { from, to, message };
-        let delay = match self.network.has_snags() {
+        let delay = match self.network.has_message_faults() {
             true => self.delay_of(&envelope),
             false => Some(Duration::ZERO),
         };
@@ -127,7 +127,7 @@ impl Context<'_> {
             return;
         };
         if let Some(arrival) = self.network.send(self.now, &envelope, delay, self.random) {
-            self.agenda.plan(arrival, Happening::Arrives(envelope));
+            self.event_queue.schedule(arrival, Scheduled::Arrives(envelope));
         }
     }
 
@@ -140,11 +140,11 @@ impl Context<'_> {
         };
         if !is_told {
             let topic = envelope.message.topic();
-            self.tell(Node::Client(client), EventKind::Delayed { way, topic, by });
+            self.emit(Node::Client(client), EventKind::Delayed { way, topic, by });
         }
         // Clients ask a lock service again by themselves. But they ask the storage only once, and
         // wait even if the answer takes long. So this timer is set only if no answer will come.
-        if let (Way::ToStorage | Way::FromStorage, None) = (way, by) {
+        if let (Route::ToStorage | Route::FromStorage, None) = (way, by) {
             self.set_timer(client, self.now + STORAGE_TIMEOUT, Timer::Unanswered);
         }
         by
@@ -152,18 +152,18 @@ impl Context<'_> {
 
     /// Wakes a client at `at`.
     pub fn set_timer(&mut self, client: ClientId, at: Time, timer: Timer) {
-        self.agenda.plan(at, Happening::ClientTimer(client, timer));
+        self.event_queue.schedule(at, Scheduled::ClientTimer(client, timer));
     }
 
     /// Has a server look at the lease or key of a client at `at`.
     pub fn check_lease(&mut self, server: ServerId, client: ClientId, at: Time) {
-        self.agenda.plan(at.max(self.now), Happening::LeaseCheck(server, client));
+        self.event_queue.schedule(at.max(self.now), Scheduled::LeaseCheck(server, client));
     }
 
     /// A client has got to a point of its job: faults that are tied to it begin.
     pub fn reach(&mut self, who: ClientId, point: Anchor) {
         let now = self.now;
-        self.faults.schedule(self.agenda, |start| match start {
+        self.faults.schedule(self.event_queue, |start| match start {
             Start::After { client, anchor, offset } if client == who && anchor == point => {
                 Some(now + offset)
             }

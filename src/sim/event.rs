@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::clock::Ppm;
-use super::fault::{Direction, Way};
+use super::fault::{Direction, Route};
 use super::node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
@@ -189,7 +189,7 @@ pub enum EventKind {
         #[serde(rename = "ppm")]
         rate: Ppm,
     },
-    /// A client's clock is set, at once or little by little.
+    /// A client's clock is set, stepped or slewed.
     ClockSet {
         /// Which way.
         to: Direction,
@@ -249,7 +249,7 @@ pub enum EventKind {
     /// is not reported here: it shows when it arrives.
     Delayed {
         /// Which way it goes.
-        way: Way,
+        way: Route,
         /// What it is about.
         topic: Topic,
         /// For how long it is held up, if it is not lost.

@@ -20,9 +20,9 @@ choices! {
         /// A write was refused though it was not late.
         Conflicts = "conflicts",
         /// Several clients could rely on the lock.
-        Double = "double_us",
+        LeaseOverlap = "double_us",
         /// Several clients believed that they hold the lock.
-        Overlap = "overlap_us",
+        BeliefOverlap = "overlap_us",
         /// The lock was held by a client that had died.
         HeldByDead = "dead_us",
     }
@@ -58,8 +58,8 @@ impl Trace {
         // A state that begins and ends within the same microsecond is no fact.
         let outcome = &self.outcome;
         proofs.retain(|proof| match proof.fact {
-            Fact::Double => !outcome.double.is_zero(),
-            Fact::Overlap => !outcome.overlap.is_zero(),
+            Fact::LeaseOverlap => !outcome.lease_overlap.is_zero(),
+            Fact::BeliefOverlap => !outcome.belief_overlap.is_zero(),
             Fact::HeldByDead => !outcome.held_by_dead.is_zero(),
             Fact::Overwritten
             | Fact::LostUpdates

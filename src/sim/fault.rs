@@ -31,7 +31,7 @@ impl Fault {
                 FaultKind::Pause { .. }
                 | FaultKind::Crash { .. }
                 | FaultKind::Delay { .. }
-                | FaultKind::Cut { .. }
+                | FaultKind::Partition { .. }
                 | FaultKind::ServerCrash { .. }
                 | FaultKind::Failover
                 | FaultKind::Split { .. } => limits::FAULT.contains(&self.kind.length()),
@@ -59,12 +59,12 @@ pub enum FaultKind {
         /// The client that sends it, or that it is for.
         client: ClientId,
         /// Which way.
-        way: Way,
+        way: Route,
         /// How much longer than usual. If this is not given, the message is lost.
         by: Option<Duration>,
     },
     /// A client and a lock server cannot talk, in either direction.
-    Cut {
+    Partition {
         /// One end of the link.
         client: ClientId,
         /// The other end, or all servers if none is given.
@@ -113,7 +113,7 @@ impl FaultKind {
         match *self {
             FaultKind::Pause { length, .. } => length,
             FaultKind::Delay { by: length, .. }
-            | FaultKind::Cut { length, .. }
+            | FaultKind::Partition { length, .. }
             | FaultKind::ServerCrash { down: length, .. }
             | FaultKind::Split { length, .. } => length.unwrap_or_default(),
             FaultKind::Crash { .. }
@@ -129,11 +129,11 @@ impl FaultKind {
         match self {
             FaultKind::Pause { .. }
             | FaultKind::Delay { by: Some(_), .. }
-            | FaultKind::Cut { length: Some(_), .. }
+            | FaultKind::Partition { length: Some(_), .. }
             | FaultKind::Split { length: Some(_), .. } => true,
             FaultKind::Crash { .. }
             | FaultKind::Delay { by: None, .. }
-            | FaultKind::Cut { length: None, .. }
+            | FaultKind::Partition { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -150,15 +150,15 @@ impl FaultKind {
             FaultKind::Delay { client, way, by: Some(_) } => {
                 FaultKind::Delay { client, way, by: Some(length) }
             }
-            FaultKind::Cut { client, server, length: Some(_) } => {
-                FaultKind::Cut { client, server, length: Some(length) }
+            FaultKind::Partition { client, server, length: Some(_) } => {
+                FaultKind::Partition { client, server, length: Some(length) }
             }
             FaultKind::Split { client, length: Some(_) } => {
                 FaultKind::Split { client, length: Some(length) }
             }
             FaultKind::Crash { .. }
             | FaultKind::Delay { by: None, .. }
-            | FaultKind::Cut { length: None, .. }
+            | FaultKind::Partition { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -192,7 +192,7 @@ impl Direction {
 /// given, this is about the next message from or to each of them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Way {
+pub enum Route {
     /// The client's write, to the storage.
     ToStorage,
     /// Any answer of the storage.
@@ -203,12 +203,12 @@ pub enum Way {
     FromService(Option<ServerId>),
 }
 
-impl Way {
+impl Route {
     /// The lock server at its other end, if it is a certain one.
     pub fn server(self) -> Option<ServerId> {
         match self {
-            Way::ToService(server) | Way::FromService(server) => server,
-            Way::ToStorage | Way::FromStorage => None,
+            Route::ToService(server) | Route::FromService(server) => server,
+            Route::ToStorage | Route::FromStorage => None,
         }
     }
 }

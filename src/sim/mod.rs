@@ -4,13 +4,13 @@
 //! system randomness. A run is a function of its [`Setup`]: `Trace::of(setup)` always gives the
 //! same events. The facts about a run are a function of its events in turn.
 
-mod agenda;
 mod boundary;
 pub(crate) mod choice;
 mod client;
 mod clock;
 mod context;
 mod event;
+mod event_queue;
 mod evidence;
 mod fault;
 mod message;
@@ -29,19 +29,19 @@ mod world;
 
 pub use boundary::{Boundaries, Boundary};
 pub use choice::{
-    Care, ClockSetting, Extension, JobOfA, Policy, Renewal, Restart, Scenario, SequencerCheck,
-    ServiceKind, TokenSource,
+    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    SequencerCheck, ServiceKind, TokenSource,
 };
 pub use clock::Ppm;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Topic, Write};
 pub use evidence::{Fact, Proof};
-pub use fault::{Anchor, Direction, Fault, FaultKind, FaultList, Start, Way};
+pub use fault::{Anchor, Direction, Fault, FaultKind, FaultList, Route, Start};
 pub use node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
-pub use outcome::{Guarantee, Headline, Judge, Outcome, RunEnd};
+pub use outcome::{Guarantee, Judge, Outcome, OutcomeClass, RunEnd};
 pub(crate) use random::SLOWEST_SEED;
 pub use scenario::Job;
 pub use service::{Failover, LeaseClock, Profile, Protocol, ServiceOption};
-pub use setup::{Impossible, Params, Setup, limits};
+pub use setup::{Params, Setup, SetupError, limits};
 pub use starts::Starts;
 pub use time::{Duration, Time};
 pub use trace::{Span, SpanKind, Trace};

@@ -1,6 +1,6 @@
 //! How long messages take, and which of them get lost.
 
-use super::fault::Way;
+use super::fault::Route;
 use super::message::{Envelope, Message};
 use super::node::{ClientId, Node, ServerId};
 use super::random::Random;
@@ -16,9 +16,9 @@ pub struct Network {
     latency: Duration,
     jitter: Duration,
     /// Faults that wait for a message.
-    snags: Vec<MessageFault>,
+    message_faults: Vec<MessageFault>,
     /// A client and the server that it cannot reach, or `None` if it can reach no server.
-    cuts: Vec<(ClientId, Option<ServerId>)>,
+    partitions: Vec<(ClientId, Option<ServerId>)>,
     /// The last arrival on each link that carried a message. Kept only with jitter, or once a
     /// message is late.
     last: Vec<(Node, Node, Time)>,
@@ -31,8 +31,8 @@ impl Network {
         Network {
             latency: setup.params().latency,
             jitter: setup.params().jitter,
-            snags: Vec::new(),
-            cuts: Vec::new(),
+            message_faults: Vec::new(),
+            partitions: Vec::new(),
             last: Vec::new(),
             in_flight: 0,
         }
@@ -45,71 +45,75 @@ impl Network {
 
     /// Delays the next message that goes this way, or loses it if `by` is `None`. If the way names
     /// none of several lock servers, this happens to the next message from or to each of them.
-    pub fn delay_next(&mut self, client: ClientId, way: Way, by: Option<Duration>, servers: u8) {
+    pub fn delay_next(&mut self, client: ClientId, way: Route, by: Option<Duration>, servers: u8) {
         let left = match way {
-            Way::ToStorage | Way::FromStorage => 1,
-            Way::ToService(Some(server)) | Way::FromService(Some(server)) => 1 << server.index(),
-            Way::ToService(None) | Way::FromService(None) => (1 << servers) - 1,
+            Route::ToStorage | Route::FromStorage => 1,
+            Route::ToService(Some(server)) | Route::FromService(Some(server)) => {
+                1 << server.index()
+            }
+            Route::ToService(None) | Route::FromService(None) => (1 << servers) - 1,
         };
         // A write that is late shows when it arrives.
-        let is_told = by.is_some_and(|by| by.is_zero() || way == Way::ToStorage);
-        self.snags.push(MessageFault { client, way, by, is_told, left });
+        let is_told = by.is_some_and(|by| by.is_zero() || way == Route::ToStorage);
+        self.message_faults.push(MessageFault { client, way, by, is_told, left });
     }
 
     /// Whether faults wait for a message.
-    pub fn has_snags(&self) -> bool {
-        !self.snags.is_empty()
+    pub fn has_message_faults(&self) -> bool {
+        !self.message_faults.is_empty()
     }
 
     /// The fault that a message meets when it is sent. The delays of several faults add up.
     pub fn take_fault(&mut self, envelope: &Envelope) -> Option<MessageFault> {
-        if self.is_cut(envelope) {
+        if self.is_partitioned(envelope) {
             return None;
         }
         let mut met: Option<MessageFault> = None;
-        self.snags.retain_mut(|snag| {
-            let caught = snag.left & snag.place_of(envelope);
+        self.message_faults.retain_mut(|fault| {
+            let caught = fault.left & fault.place_of(envelope);
             if caught == 0 {
                 return true;
             }
             met = Some(match met {
                 Some(other) => MessageFault {
-                    by: other.by.zip(snag.by).map(|(one, other)| one + other),
-                    is_told: other.is_told && snag.is_told,
-                    ..*snag
+                    by: other.by.zip(fault.by).map(|(one, other)| one + other),
+                    is_told: other.is_told && fault.is_told,
+                    ..*fault
                 },
-                None => *snag,
+                None => *fault,
             });
-            snag.is_told = true;
-            snag.left &= !caught;
-            snag.left != 0
+            fault.is_told = true;
+            fault.left &= !caught;
+            fault.left != 0
         });
         met
     }
 
     /// Cuts the link between a client and a server, or all of them, in both directions. Returns
     /// false if the same was cut already. Then it is cut twice now.
-    pub fn cut(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
-        self.cuts.push((client, server));
-        self.cuts.iter().filter(|cut| **cut == (client, server)).count() == 1
+    pub fn partition(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
+        self.partitions.push((client, server));
+        self.partitions.iter().filter(|partition| **partition == (client, server)).count() == 1
     }
 
     /// Takes back one such cut. Returns false if another one like it is left.
-    pub fn mend(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
-        if let Some(index) = self.cuts.iter().position(|cut| *cut == (client, server)) {
-            self.cuts.swap_remove(index);
+    pub fn heal(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
+        if let Some(index) =
+            self.partitions.iter().position(|partition| *partition == (client, server))
+        {
+            self.partitions.swap_remove(index);
         }
-        !self.cuts.contains(&(client, server))
+        !self.partitions.contains(&(client, server))
     }
 
-    fn is_cut(&self, envelope: &Envelope) -> bool {
+    fn is_partitioned(&self, envelope: &Envelope) -> bool {
         let (Node::Client(client), Node::Server(server)) = (match (envelope.from, envelope.to) {
             (from @ Node::Server(_), to) => (to, from),
             ends => ends,
         }) else {
             return false;
         };
-        self.cuts
+        self.partitions
             .iter()
             .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
     }
@@ -123,7 +127,7 @@ impl Network {
         delay: Duration,
         random: &mut Random,
     ) -> Option<Time> {
-        if self.is_cut(envelope) {
+        if self.is_partitioned(envelope) {
             return None;
         }
         self.in_flight += 1;
@@ -152,7 +156,7 @@ impl Network {
     /// Ends the way of a message. Returns whether it gets through.
     pub fn arrive(&mut self, envelope: &Envelope) -> bool {
         self.in_flight = self.in_flight.saturating_sub(1);
-        !self.is_cut(envelope)
+        !self.is_partitioned(envelope)
     }
 }
 
@@ -162,7 +166,7 @@ pub struct MessageFault {
     /// The client at one end of the way.
     pub client: ClientId,
     /// Which way the message goes.
-    pub way: Way,
+    pub way: Route,
     /// How much later it arrives, if it does.
     pub by: Option<Duration>,
     /// Whether the observer has been told, or need not be.
@@ -175,20 +179,22 @@ impl MessageFault {
     /// The bit for a message that goes this way, or 0 for any other.
     fn place_of(&self, envelope: &Envelope) -> u8 {
         let (start, end) = match self.way {
-            Way::ToStorage | Way::ToService(_) => (envelope.from, envelope.to),
-            Way::FromStorage | Way::FromService(_) => (envelope.to, envelope.from),
+            Route::ToStorage | Route::ToService(_) => (envelope.from, envelope.to),
+            Route::FromStorage | Route::FromService(_) => (envelope.to, envelope.from),
         };
         if start != Node::Client(self.client) {
             return 0;
         }
         match (self.way, end) {
-            (Way::ToStorage, Node::Storage) => {
+            (Route::ToStorage, Node::Storage) => {
                 u8::from(matches!(envelope.message, Message::Write(_)))
             }
-            (Way::FromStorage, Node::Storage) => 1,
-            (Way::ToService(_) | Way::FromService(_), Node::Server(server)) => 1 << server.index(),
-            (Way::ToStorage | Way::FromStorage, Node::Server(_))
-            | (Way::ToService(_) | Way::FromService(_), Node::Storage)
+            (Route::FromStorage, Node::Storage) => 1,
+            (Route::ToService(_) | Route::FromService(_), Node::Server(server)) => {
+                1 << server.index()
+            }
+            (Route::ToStorage | Route::FromStorage, Node::Server(_))
+            | (Route::ToService(_) | Route::FromService(_), Node::Storage)
             | (_, Node::Client(_)) => 0,
         }
     }

@@ -12,7 +12,7 @@ use super::world::World;
 /// How a run ended, worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Headline {
+pub enum OutcomeClass {
     /// An update was lost: a write replaced data that its sender had not read.
     Corrupted,
     /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
@@ -26,24 +26,24 @@ pub enum Headline {
     Safe,
 }
 
-impl Headline {
+impl OutcomeClass {
     /// Every way to end, worst first.
-    pub const ALL: [Headline; 5] = [
-        Headline::Corrupted,
-        Headline::AtRisk,
-        Headline::Stuck,
-        Headline::Protected,
-        Headline::Safe,
+    pub const ALL: [OutcomeClass; 5] = [
+        OutcomeClass::Corrupted,
+        OutcomeClass::AtRisk,
+        OutcomeClass::Stuck,
+        OutcomeClass::Protected,
+        OutcomeClass::Safe,
     ];
 
     /// The word that stands for it in output for programs.
     pub fn word(self) -> &'static str {
         match self {
-            Headline::Corrupted => "corrupted",
-            Headline::AtRisk => "at-risk",
-            Headline::Stuck => "stuck",
-            Headline::Protected => "protected",
-            Headline::Safe => "safe",
+            OutcomeClass::Corrupted => "corrupted",
+            OutcomeClass::AtRisk => "at-risk",
+            OutcomeClass::Stuck => "stuck",
+            OutcomeClass::Protected => "protected",
+            OutcomeClass::Safe => "safe",
         }
     }
 }
@@ -73,10 +73,10 @@ pub struct Outcome {
     pub conflicts: u32,
     /// For how long two or more clients believed that they hold the lock.
     #[serde(rename = "overlap_us")]
-    pub overlap: Duration,
+    pub belief_overlap: Duration,
     /// For how long two or more clients were entitled to rely on the lock.
     #[serde(rename = "double_us")]
-    pub double: Duration,
+    pub lease_overlap: Duration,
     /// For how long the lock was held by a client that had died.
     #[serde(rename = "dead_us")]
     pub held_by_dead: Duration,
@@ -111,8 +111,8 @@ impl Params {
     pub fn guarantee(&self) -> Guarantee {
         let profile = self.profile();
         match self.storage {
-            Policy::Fencing if self.mark && profile.forgets => Guarantee::WithUniqueTokens,
-            Policy::Fencing if self.mark || profile.can_check_tokens => Guarantee::Always,
+            Policy::Fencing if self.fence_reads && profile.forgets => Guarantee::WithUniqueTokens,
+            Policy::Fencing if self.fence_reads || profile.can_check_tokens => Guarantee::Always,
             Policy::Conditional | Policy::Value => Guarantee::Always,
             Policy::Any | Policy::Fencing => Guarantee::None,
         }
@@ -150,18 +150,18 @@ impl Outcome {
     }
 
     /// The worst thing that happened. Nothing else classifies a run.
-    pub fn headline(&self) -> Headline {
-        let has_lock_failed = !self.double.is_zero() || self.late_accepted > 0;
+    pub fn class(&self) -> OutcomeClass {
+        let has_lock_failed = !self.lease_overlap.is_zero() || self.late_accepted > 0;
         if self.lost_updates > 0 {
-            Headline::Corrupted
+            OutcomeClass::Corrupted
         } else if has_lock_failed && !self.is_guarded {
-            Headline::AtRisk
+            OutcomeClass::AtRisk
         } else if self.is_stuck() {
-            Headline::Stuck
+            OutcomeClass::Stuck
         } else if has_lock_failed || self.late_rejected > 0 {
-            Headline::Protected
+            OutcomeClass::Protected
         } else {
-            Headline::Safe
+            OutcomeClass::Safe
         }
     }
 }
@@ -181,7 +181,7 @@ pub struct RunEnd {
 
 /// What the judge knows of a client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-struct Standing {
+struct ClientState {
     asked: Option<Time>,
     token: Option<Token>,
     believes: bool,
@@ -196,7 +196,7 @@ struct Standing {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Judge {
     now: Time,
-    clients: [Standing; ClientId::MOST],
+    clients: [ClientState; ClientId::MOST],
     turns: u32,
     is_token_reused: bool,
     version: Version,
@@ -232,7 +232,7 @@ impl Judge {
     /// it, and whether one that is dead holds it.
     pub(super) fn present_overlaps(&self) -> [bool; 3] {
         let count =
-            |is: fn(&Standing) -> bool| self.clients.iter().filter(|client| is(client)).count();
+            |is: fn(&ClientState) -> bool| self.clients.iter().filter(|client| is(client)).count();
         [
             count(|client| client.believes) > 1,
             count(|client| client.promised) > 1,
@@ -292,8 +292,8 @@ impl Judge {
         }
         let [overlap, double, held_by_dead] = self.present_overlaps();
         for (holds, length) in [
-            (overlap, &mut self.outcome.overlap),
-            (double, &mut self.outcome.double),
+            (overlap, &mut self.outcome.belief_overlap),
+            (double, &mut self.outcome.lease_overlap),
             (held_by_dead, &mut self.outcome.held_by_dead),
         ] {
             if holds {

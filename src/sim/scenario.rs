@@ -1,7 +1,7 @@
 //! What each scenario does to a run: the faults it adds, and how it changes a client's job.
 
 use super::choice::{JobOfA, Renewal, Restart, Scenario};
-use super::fault::{Anchor, Fault, FaultKind, Start, Way};
+use super::fault::{Anchor, Fault, FaultKind, Route, Start};
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, Protocol};
 use super::setup::{Params, Setup};
@@ -25,7 +25,7 @@ pub struct Job {
     /// Whether it looks at its lease right before it writes.
     pub check: bool,
     /// Whether it stops working as soon as it learns that its lease is over.
-    pub obey: bool,
+    pub abort_on_lease_loss: bool,
 }
 
 impl Params {
@@ -73,10 +73,11 @@ impl Setup {
     /// The job of a client in this setup's scenario.
     pub fn job(&self, client: ClientId) -> Job {
         let params = self.params();
-        let (check, obey) = (params.check, params.obey);
+        let (check, obey) = (params.check, params.abort_on_lease_loss);
         let renewal = params.renewal();
         let (renew, blocks_on_write) = (renewal != Renewal::Off, renewal == Renewal::Work);
-        let plain = Job { work: params.work, renew, blocks_on_write, check, obey };
+        let plain =
+            Job { work: params.work, renew, blocks_on_write, check, abort_on_lease_loss: obey };
         if client != ClientId::A {
             return plain;
         }
@@ -120,12 +121,12 @@ impl Setup {
             }],
             Scenario::Delay => vec![Fault {
                 start: after(Anchor::Write, Duration::ZERO),
-                kind: FaultKind::Delay { client, way: Way::ToStorage, by: Some(length) },
+                kind: FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
             }],
             Scenario::Crash => vec![Fault { start: into_work, kind: FaultKind::Crash { client } }],
             Scenario::Partition => {
-                let cut = FaultKind::Cut { client, server: None, length: Some(length) };
-                vec![Fault { start: into_work, kind: cut }]
+                let partition = FaultKind::Partition { client, server: None, length: Some(length) };
+                vec![Fault { start: into_work, kind: partition }]
             }
             Scenario::ClockJump => {
                 let by = self.granted_lease() + Duration::from_secs(1);
@@ -166,7 +167,7 @@ impl Setup {
             .skip(reached)
             .map(|server| Fault {
                 start: Start::At(Time::ZERO),
-                kind: FaultKind::Cut { client, server: Some(server), length: None },
+                kind: FaultKind::Partition { client, server: Some(server), length: None },
             })
             .collect();
         let last = ServerId::first(self.servers()).take(reached).last();

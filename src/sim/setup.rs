@@ -4,8 +4,8 @@ use std::fmt;
 use std::ops::RangeInclusive;
 
 use super::choice::{
-    Care, ClockSetting, Extension, JobOfA, Policy, Renewal, Restart, Scenario, SequencerCheck,
-    ServiceKind, TokenSource,
+    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    SequencerCheck, ServiceKind, TokenSource,
 };
 use super::clock::Ppm;
 use super::fault::{Fault, FaultKind, FaultList, Start};
@@ -24,7 +24,7 @@ pub struct Params {
     /// What the storage asks of a write.
     pub storage: Policy,
     /// Whether fencing tokens go along with reads too.
-    pub mark: bool,
+    pub fence_reads: bool,
     /// The lease that clients ask for.
     pub lease: Duration,
     /// How long the scenario's fault lasts.
@@ -34,9 +34,9 @@ pub struct Params {
     /// Whether a client looks at its lease right before it writes.
     pub check: bool,
     /// Whether a client stops working as soon as it learns that its lease is over.
-    pub obey: bool,
+    pub abort_on_lease_loss: bool,
     /// Whether a client begins again if it ends without a confirmed write.
-    pub again: bool,
+    pub retry_job: bool,
     /// How long the work between reading and writing takes.
     pub work: Duration,
     /// How many clients want the lock.
@@ -64,14 +64,14 @@ pub struct Params {
     /// Where a single Redis gets a fencing token from.
     pub token: TokenSource,
     /// How a client of a single Redis deletes the key.
-    pub release: Care,
+    pub release: ReleaseMode,
     /// How a client of a single Redis gives the key more time.
-    pub extend: Extension,
+    pub extend: RenewMode,
     /// Whether a waiter of etcd whose turn has come looks for its own key first.
     pub recheck: bool,
     /// How a clock is set.
     pub clock: ClockSetting,
-    /// How much too fast a clock runs while it is set little by little.
+    /// How much too fast a clock runs while it is slewed.
     pub slew: Ppm,
     /// How far the replica of a single Redis is behind.
     pub lag: Duration,
@@ -87,13 +87,13 @@ impl Default for Params {
             service: ServiceKind::Etcd,
             scenario: Scenario::Pause,
             storage: Policy::Any,
-            mark: false,
+            fence_reads: false,
             lease: Duration::from_secs(5),
             pause: Duration::from_secs(8),
             renew: Renewal::Auto,
             check: false,
-            obey: false,
-            again: false,
+            abort_on_lease_loss: false,
+            retry_job: false,
             work: Duration::from_millis(500),
             clients: 2,
             latency: Duration::from_millis(20),
@@ -107,8 +107,8 @@ impl Default for Params {
             nodes: 5,
             retry: Duration::from_millis(200),
             token: TokenSource::None,
-            release: Care::Safe,
-            extend: Extension::Safe,
+            release: ReleaseMode::Safe,
+            extend: RenewMode::Safe,
             recheck: true,
             clock: ClockSetting::Step,
             slew: Ppm::new(500),
@@ -169,7 +169,7 @@ impl Params {
                 FaultKind::Delay { client: id, way, .. } => {
                     client(id) && way.server().is_none_or(server)
                 }
-                FaultKind::Cut { client: id, server: end, .. } => {
+                FaultKind::Partition { client: id, server: end, .. } => {
                     client(id) && end.is_none_or(server)
                 }
                 FaultKind::Jump { server: id, .. } => server(id),
@@ -235,7 +235,7 @@ pub mod limits {
 
 /// Why a run cannot be made from some [`Params`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Impossible {
+pub enum SetupError {
     /// The storage was to check tokens, and the service has none.
     NoTokens(ServiceKind),
     /// The storage was to compare lock values, and the service has none.
@@ -247,22 +247,24 @@ pub enum Impossible {
     OutOfRange(&'static str),
 }
 
-impl fmt::Display for Impossible {
+impl fmt::Display for SetupError {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Impossible::NoTokens(service) => {
+            SetupError::NoTokens(service) => {
                 write!(out, "{} hands out no fencing token", service.word())
             }
-            Impossible::NoValues(service) => {
+            SetupError::NoValues(service) => {
                 write!(out, "{} has no lock value", service.word())
             }
-            Impossible::NoPlace(number) => {
+            SetupError::NoPlace(number) => {
                 write!(out, "fault {number} happens to something that does not take part")
             }
-            Impossible::OutOfRange(name) => write!(out, "{name} is out of range"),
+            SetupError::OutOfRange(name) => write!(out, "{name} is out of range"),
         }
     }
 }
+
+impl std::error::Error for SetupError {}
 
 /// Everything that a run depends on. Every setup that can be built can be run.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -273,8 +275,8 @@ impl Setup {
     ///
     /// # Errors
     ///
-    /// Names the first thing that is [`Impossible`] about them.
-    pub fn new(params: Params) -> Result<Setup, Impossible> {
+    /// Names the first thing that is wrong with them.
+    pub fn new(params: Params) -> Result<Setup, SetupError> {
         let ranges = [
             ("lease", limits::LEASE.contains(&params.lease)),
             ("pause", limits::PAUSE.contains(&params.pause)),
@@ -292,15 +294,15 @@ impl Setup {
             ("lag", limits::LAG.contains(&params.lag)),
         ];
         if let Some((name, _)) = ranges.iter().find(|(_, fits)| !fits) {
-            return Err(Impossible::OutOfRange(name));
+            return Err(SetupError::OutOfRange(name));
         }
         let missing = params.faults.iter().position(|fault| !params.has_place_for(fault));
         if let Some(index) = missing {
-            return Err(Impossible::NoPlace(index + 1));
+            return Err(SetupError::NoPlace(index + 1));
         }
         match params.storage {
-            Policy::Fencing if !params.has_tokens() => Err(Impossible::NoTokens(params.service)),
-            Policy::Value if !params.has_values() => Err(Impossible::NoValues(params.service)),
+            Policy::Fencing if !params.has_tokens() => Err(SetupError::NoTokens(params.service)),
+            Policy::Value if !params.has_values() => Err(SetupError::NoValues(params.service)),
             Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Value => {
                 Ok(Setup(params))
             }

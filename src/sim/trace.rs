@@ -47,7 +47,7 @@ pub enum SpanKind {
     /// It is stopped.
     Pause,
     /// It cannot talk to this server, or to any server if none is given.
-    Cut(Option<ServerId>),
+    Partition(Option<ServerId>),
     /// One of several servers stores its value under the lock's key.
     Key(ServerId),
 }
@@ -130,8 +130,12 @@ impl Spans {
                 EventKind::Extended { until } if until > at => {
                     self.begin(SpanKind::Promise, client, at);
                 }
-                EventKind::CutOff { server, .. } => self.begin(SpanKind::Cut(server), client, at),
-                EventKind::Reconnected { server } => self.end(SpanKind::Cut(server), client, at),
+                EventKind::CutOff { server, .. } => {
+                    self.begin(SpanKind::Partition(server), client, at)
+                }
+                EventKind::Reconnected { server } => {
+                    self.end(SpanKind::Partition(server), client, at)
+                }
                 EventKind::Paused { .. } => self.begin(SpanKind::Pause, client, at),
                 EventKind::Woke | EventKind::Crashed => self.end(SpanKind::Pause, client, at),
                 _ => {}

@@ -7,11 +7,11 @@ mod injection;
 
 use std::sync::Arc;
 
-use super::agenda::{Agenda, Happening};
 use super::choice::ClockSetting;
 use super::client::Client;
 use super::context::{Context, Faults};
 use super::event::{EventKind, Observer, Write};
+use super::event_queue::{EventQueue, Scheduled};
 use super::fault::{FaultKind, Start};
 use super::message::{Envelope, Message};
 use super::network::Network;
@@ -28,7 +28,7 @@ use super::time::Time;
 pub struct World {
     setup: Arc<Setup>,
     now: Time,
-    agenda: Agenda,
+    event_queue: EventQueue,
     faults: Faults,
     network: Network,
     random: Random,
@@ -44,7 +44,7 @@ impl World {
         let mut world = World {
             setup: Arc::new(setup),
             now: Time::ZERO,
-            agenda: Agenda::default(),
+            event_queue: EventQueue::default(),
             faults: Faults::new(setup.faults()),
             network: Network::new(&setup),
             random: Random::new(setup.params().seed),
@@ -53,7 +53,7 @@ impl World {
             attempts: [Attempt::FIRST; ClientId::MOST],
             clients: Vec::with_capacity(usize::from(setup.params().clients)),
         };
-        world.faults.schedule(&mut world.agenda, |start| match start {
+        world.faults.schedule(&mut world.event_queue, |start| match start {
             Start::At(time) => Some(time),
             Start::After { .. } => None,
         });
@@ -98,7 +98,7 @@ impl World {
         if self.is_over() {
             return false;
         }
-        let Some((at, happening)) = self.agenda.next() else {
+        let Some((at, scheduled)) = self.event_queue.next() else {
             return false;
         };
         if at > self.faults.horizon {
@@ -106,14 +106,14 @@ impl World {
             return false;
         }
         self.now = at;
-        match happening {
-            Happening::FaultBegins(number) => self.begin(number, observer),
-            Happening::FaultEnds(kind) => self.finish(kind, observer),
-            Happening::Arrives(envelope) => self.deliver(envelope, observer),
-            Happening::LeaseCheck(server, client) => self.with(observer, |actors, context| {
+        match scheduled {
+            Scheduled::FaultBegins(number) => self.begin(number, observer),
+            Scheduled::FaultEnds(kind) => self.finish(kind, observer),
+            Scheduled::Arrives(envelope) => self.deliver(envelope, observer),
+            Scheduled::LeaseCheck(server, client) => self.with(observer, |actors, context| {
                 actors.service.check_lease(server, client, context);
             }),
-            Happening::ClientTimer(client, timer) => {
+            Scheduled::ClientTimer(client, timer) => {
                 self.with_client(client, observer, |client, context| {
                     client.wake_for(timer, context)
                 });
@@ -125,12 +125,12 @@ impl World {
     fn begin(&mut self, number: usize, observer: &mut dyn Observer) {
         if let Some(fault) = self.faults.get(number) {
             observer.fault_begins(number, self.now);
-            self.bring_on(fault.kind, observer);
+            self.inject_now(fault.kind, observer);
         }
     }
 
     /// Lets a fault begin now, and plans its end.
-    fn bring_on(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
+    fn inject_now(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
         let lasts = match kind {
             FaultKind::Pause { length, .. } if length.is_zero() => None,
             FaultKind::Pause { client, length } => {
@@ -145,10 +145,10 @@ impl World {
                 self.network.delay_next(client, way, by, self.setup.servers());
                 None
             }
-            FaultKind::Cut { client, server, length } => {
-                if self.network.cut(client, server) {
+            FaultKind::Partition { client, server, length } => {
+                if self.network.partition(client, server) {
                     self.with(observer, |_, context| {
-                        context.tell(Node::Client(client), EventKind::CutOff { server, length });
+                        context.emit(Node::Client(client), EventKind::CutOff { server, length });
                     });
                 }
                 length
@@ -160,7 +160,7 @@ impl World {
                         ClockSetting::Step => EventKind::Jumped { by },
                         ClockSetting::Slew => EventKind::Slewed { by, rate },
                     };
-                    context.tell(Node::Server(server), what);
+                    context.emit(Node::Server(server), what);
                     actors.service.set_clock(server, by, how, context);
                 });
                 None
@@ -187,24 +187,27 @@ impl World {
                 } else {
                     // A leader that has lost the others is no help, so its client is as good as cut
                     // off.
-                    self.bring_on(FaultKind::Cut { client, server: None, length }, observer);
-                    self.bring_on(FaultKind::Failover, observer);
+                    self.inject_now(
+                        FaultKind::Partition { client, server: None, length },
+                        observer,
+                    );
+                    self.inject_now(FaultKind::Failover, observer);
                     None
                 }
             }
         };
         if let Some(length) = lasts {
-            self.agenda.plan(self.now + length, Happening::FaultEnds(kind));
+            self.event_queue.schedule(self.now + length, Scheduled::FaultEnds(kind));
         }
     }
 
     fn finish(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
         match kind {
             FaultKind::Pause { client, .. } => self.with_client(client, observer, Client::resume),
-            FaultKind::Cut { client, server, .. } => {
-                if self.network.mend(client, server) {
+            FaultKind::Partition { client, server, .. } => {
+                if self.network.heal(client, server) {
                     self.with(observer, |_, context| {
-                        context.tell(Node::Client(client), EventKind::Reconnected { server });
+                        context.emit(Node::Client(client), EventKind::Reconnected { server });
                     });
                 }
             }
@@ -220,7 +223,9 @@ impl World {
                 });
             }
             FaultKind::Split { client, .. } => {
-                self.with(observer, |actors, context| actors.service.unite(client, context));
+                self.with(observer, |actors, context| {
+                    actors.service.heal_split_brain(client, context)
+                });
             }
             FaultKind::Crash { .. }
             | FaultKind::Delay { .. }
@@ -288,7 +293,7 @@ impl World {
             setup: &self.setup,
             network: &mut self.network,
             random: &mut self.random,
-            agenda: &mut self.agenda,
+            event_queue: &mut self.event_queue,
             faults: &mut self.faults,
             attempts: &mut self.attempts,
             observer,
@@ -315,10 +320,10 @@ impl Actors<'_> {
         let client = write.client;
         let vouched = self.service.vouches_for(client, write.token);
         let Some(verdict) = self.storage.write(write, vouched) else {
-            context.tell(Node::Storage, EventKind::WriteWaits { client });
+            context.emit(Node::Storage, EventKind::WriteWaits { client });
             return;
         };
-        context.tell(Node::Storage, verdict);
+        context.emit(Node::Storage, verdict);
         let accepted = matches!(verdict, EventKind::WriteAccepted { .. });
         context.send(Node::Storage, Node::Client(client), Message::WriteAnswer { accepted });
     }

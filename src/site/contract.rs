@@ -39,7 +39,7 @@ pub enum Told {
 }
 
 /// Something that a figure tells the page around it.
-pub struct Event {
+pub struct FigureEvent {
     /// The type of the message and of the event.
     pub name: &'static str,
     /// What comes with it: in the message itself, and in the `detail` of an event.
@@ -51,32 +51,32 @@ pub struct Event {
 }
 
 /// Everything that a figure tells the page around it.
-pub const EVENTS: [Event; 5] = [
-    Event {
+pub const EVENTS: [FigureEvent; 5] = [
+    FigureEvent {
         name: "lock-simulator:ready",
         data: "",
         meaning: "The run is shown. It comes again if the figure starts again, after an attribute has changed or the element has moved.",
         told: Told::Everybody,
     },
-    Event {
+    FigureEvent {
         name: "lock-simulator:height",
         data: "`height`: the height of the content, in CSS pixels",
         meaning: "The height has changed.",
         told: Told::Messages,
     },
-    Event {
+    FigureEvent {
         name: "lock-simulator:change",
         data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `at-risk`, `stuck`, `protected` or `safe`, or `null` while a question is open",
         meaning: "Another run is shown, or a question has been answered. It also comes right after `ready`.",
         told: Told::Everybody,
     },
-    Event {
+    FigureEvent {
         name: "lock-simulator:answer",
         data: "`question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
         meaning: "The reader has answered the question.",
         told: Told::Everybody,
     },
-    Event {
+    FigureEvent {
         name: "lock-simulator:failure",
         data: "",
         meaning: "The simulator could not be loaded.",

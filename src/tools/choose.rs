@@ -299,7 +299,14 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
 fn example(service: ServiceKind, storage: Policy, lease: Duration) -> Params {
     // The code leaves its token when it reads, and begins again after an old version.
     let (mark, again) = (storage == Policy::Fencing, storage == Policy::Conditional);
-    let params = Params { service, storage, mark, again, lease, ..Params::default() };
+    let params = Params {
+        service,
+        storage,
+        fence_reads: mark,
+        retry_job: again,
+        lease,
+        ..Params::default()
+    };
     Params { pause: params.profile().granted_lease + Duration::from_secs(6), ..params }
 }
 

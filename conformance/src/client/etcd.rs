@@ -11,7 +11,7 @@ use tokio::time::{sleep, timeout};
 
 use super::Attempt;
 use super::standing::Standing;
-use crate::said::{Grant, Order};
+use crate::protocol::{ClientConfig, Grant};
 use crate::time::{Stamp, sleep_until};
 
 /// gRPC's code for something that does not exist.
@@ -45,15 +45,19 @@ enum Renewal {
 
 impl Lock {
     /// Connects a client.
-    pub async fn connect(order: &Order, number: usize, standing: Arc<Standing>) -> Result<Lock> {
-        let endpoints: Vec<String> = order.servers.iter().map(ToString::to_string).collect();
+    pub async fn connect(
+        config: &ClientConfig,
+        number: usize,
+        standing: Arc<Standing>,
+    ) -> Result<Lock> {
+        let endpoints: Vec<String> = config.servers.iter().map(ToString::to_string).collect();
         // A member that is gone must not hold up the calls to the others.
-        let options = ConnectOptions::new().with_connect_timeout(order.patience);
+        let options = ConnectOptions::new().with_connect_timeout(config.patience);
         let mut client = Client::connect(endpoints, Some(options)).await?;
         // The connection is made by the first call, and is not to be part of the run.
-        client.get(order.lock.as_str(), None).await.context("etcd does not answer")?;
-        let (asked, patience) = (order.lease, order.patience);
-        let name = order.lock.clone();
+        client.get(config.lock.as_str(), None).await.context("etcd does not answer")?;
+        let (asked, patience) = (config.lease, config.patience);
+        let name = config.lock.clone();
         Ok(Lock { client, number, name, asked, patience, standing, lease: None })
     }
 

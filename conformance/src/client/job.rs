@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 
 use super::standing::{Standing, say, wait_for_go_ahead};
-use crate::said::{Grant, Order, What, Why};
+use crate::protocol::{ClientConfig, ClientEventKind, Grant, Why};
 use crate::storage::{Answer, Ask, Write};
 use crate::time::Stamp;
 
@@ -23,7 +23,7 @@ const STOPPED: Duration = Duration::from_millis(200);
 
 /// A client's job.
 pub struct Job {
-    order: Order,
+    config: ClientConfig,
     number: usize,
     standing: Arc<Standing>,
     storage: BufReader<TcpStream>,
@@ -31,10 +31,10 @@ pub struct Job {
 
 impl Job {
     /// A job that is about to be done, with a connection to the storage.
-    pub fn connect(order: Order, number: usize, standing: Arc<Standing>) -> Result<Job> {
-        let stream = TcpStream::connect(order.storage).context("there is no storage")?;
+    pub fn connect(config: ClientConfig, number: usize, standing: Arc<Standing>) -> Result<Job> {
+        let stream = TcpStream::connect(config.storage).context("there is no storage")?;
         stream.set_nodelay(true)?;
-        Ok(Job { order, number, standing, storage: BufReader::new(stream) })
+        Ok(Job { config, number, standing, storage: BufReader::new(stream) })
     }
 
     /// Reads, works, writes.
@@ -43,51 +43,51 @@ impl Job {
             bail!("the client holds a lock that ends at no time");
         };
         self.standing.hold();
-        say(What::Acquired { grant, until });
+        say(ClientEventKind::Acquired { grant, until });
         wait_for_go_ahead()?;
-        let mark = grant.token.filter(|_| self.order.mark);
-        let ask = Ask::Read { token: mark, value: self.order.value.clone() };
+        let mark = grant.token.filter(|_| self.config.mark);
+        let ask = Ask::Read { token: mark, value: self.config.value.clone() };
         let Answer::Version(version) = self.ask(&ask)? else {
             bail!("the storage answers something else than it was asked");
         };
-        say(What::Read { version });
+        say(ClientEventKind::Read { version });
         wait_for_go_ahead()?;
 
         if let Some(why) = self.work() {
-            say(What::GaveUp { why });
+            say(ClientEventKind::GaveUp { why });
             return Ok(());
         }
-        if self.order.check {
+        if self.config.check {
             let good = self.standing.is_good();
-            say(What::Checked { good });
+            say(ClientEventKind::Checked { good });
             wait_for_go_ahead()?;
             if !good {
-                say(What::GaveUp { why: Why::LeaseOver });
+                say(ClientEventKind::GaveUp { why: Why::LeaseOver });
                 return Ok(());
             }
         }
 
-        say(What::AboutToWrite);
+        say(ClientEventKind::AboutToWrite);
         wait_for_go_ahead()?;
-        let value = self.order.value.clone();
+        let value = self.config.value.clone();
         let (token, client, sent) = (grant.token, self.number, Stamp::now());
-        say(What::WriteSent);
+        say(ClientEventKind::WriteSent);
         let write = Write { client, token, value, base: version, sent };
         let Answer::Accepted(accepted) = self.ask(&Ask::Write(write))? else {
             bail!("the storage answers something else than it was asked");
         };
-        say(What::WriteAnswered { accepted });
+        say(ClientEventKind::WriteAnswered { accepted });
         Ok(())
     }
 
     /// Works, unless the client is to obey and there is a reason to stop.
     fn work(&self) -> Option<Why> {
-        let mut left = self.order.work;
+        let mut left = self.config.work;
         while !left.is_zero() {
-            if self.order.obey && !self.standing.is_good() {
+            if self.config.obey && !self.standing.is_good() {
                 return Some(Why::Obeyed);
             }
-            if self.order.obey && self.standing.is_in_doubt() {
+            if self.config.obey && self.standing.is_in_doubt() {
                 return Some(Why::InDoubt);
             }
             let slice = left.min(SLICE);

@@ -13,7 +13,7 @@ use tokio::time::{sleep, timeout};
 
 use super::Attempt;
 use super::standing::{Standing, say};
-use crate::said::{Grant, Order, What};
+use crate::protocol::{ClientConfig, ClientEventKind, Grant};
 use crate::time::{Stamp, sleep_until};
 
 /// Deletes a key if it still has this value.
@@ -30,7 +30,7 @@ const CONNECT: Duration = Duration::from_millis(500);
 /// The protocol of one client.
 pub struct Lock {
     servers: Vec<Server>,
-    order: Order,
+    config: ClientConfig,
     standing: Arc<Standing>,
 }
 
@@ -72,13 +72,13 @@ struct Round {
 
 impl Lock {
     /// Connects a client to all servers.
-    pub async fn connect(order: &Order, standing: Arc<Standing>) -> Result<Lock> {
+    pub async fn connect(config: &ClientConfig, standing: Arc<Standing>) -> Result<Lock> {
         let server = |&address| Server { address, connection: Mutex::default() };
-        let servers: Vec<Server> = order.servers.iter().map(server).collect();
+        let servers: Vec<Server> = config.servers.iter().map(server).collect();
         for server in &servers {
             server.ask(&redis::cmd("PING"), CONNECT).await.context("Redis does not answer")?;
         }
-        Ok(Lock { servers, order: order.clone(), standing })
+        Ok(Lock { servers, config: config.clone(), standing })
     }
 
     fn majority(&self) -> usize {
@@ -98,72 +98,72 @@ impl Lock {
 
     /// How long a round takes at the most: a single server is asked again when it does not answer.
     fn patience(&self) -> Duration {
-        if self.servers.len() == 1 { self.order.patience } else { self.order.server_timeout }
+        if self.servers.len() == 1 { self.config.patience } else { self.config.server_timeout }
     }
 
     /// Until when a lock lasts that was asked for at `sent`.
     fn until(&self, sent: Stamp) -> Stamp {
-        sent.after(self.order.lease.saturating_sub(self.order.drift_allowance))
+        sent.after(self.config.lease.saturating_sub(self.config.drift_allowance))
     }
 
     /// Asks for the lock until a majority of the servers give it.
     pub async fn acquire(&mut self) -> Result<Attempt> {
         let mut set = redis::cmd("SET");
-        set.arg(&self.order.lock).arg(&self.order.value).arg("NX");
-        set.arg("PX").arg(self.order.lease.as_millis() as u64);
+        set.arg(&self.config.lock).arg(&self.config.value).arg("NX");
+        set.arg("PX").arg(self.config.lease.as_millis() as u64);
         loop {
             let round = self.put(&set, self.patience()).await;
             let until = self.until(round.sent);
             if round.agreed >= self.majority() && Stamp::now() < until {
                 self.standing.extend(until);
-                return Ok(Attempt::Acquired(Grant { lease: self.order.lease, token: None }));
+                return Ok(Attempt::Acquired(Grant { lease: self.config.lease, token: None }));
             }
             // A server that did not answer may have stored the key all the same, and one that said
             // yes has stored it, even if too late.
             let unsure = round.answered < self.servers.len() || round.agreed > 0;
-            let quarter = self.order.retry.as_micros() as u64 / 4;
-            let retry_in = self.order.retry + Duration::from_micros(fastrand::u64(0..=quarter));
+            let quarter = self.config.retry.as_micros() as u64 / 4;
+            let retry_in = self.config.retry + Duration::from_micros(fastrand::u64(0..=quarter));
             let (won, answered) = (round.agreed as u8, round.answered as u8);
-            say(What::Refused { won, answered, retry_in });
+            say(ClientEventKind::Refused { won, answered, retry_in });
             let retry_at = Stamp::now().after(retry_in);
             if self.servers.len() > 1 || unsure {
                 self.put(&self.deletion(), self.patience()).await;
             }
             sleep_until(retry_at).await;
-            say(What::Asked);
+            say(ClientEventKind::Asked);
         }
     }
 
     /// Extends the lock at every third of the lease, for as long as it is there.
     pub async fn heartbeats(&self) -> Result<()> {
         let mut extend = redis::cmd("EVAL");
-        extend.arg(EXTEND).arg(1).arg(&self.order.lock).arg(&self.order.value);
-        extend.arg(self.order.lease.as_millis() as u64);
-        let mut next = Stamp::now().after(self.order.lease / 3);
+        extend.arg(EXTEND).arg(1).arg(&self.config.lock).arg(&self.config.value);
+        extend.arg(self.config.lease.as_millis() as u64);
+        let mut next = Stamp::now().after(self.config.lease / 3);
         loop {
             sleep_until(next).await;
             let round = self.put(&extend, self.patience()).await;
             let until = self.until(round.sent);
             if round.agreed >= self.majority() && Stamp::now() < until {
                 self.standing.extend(until);
-                next = round.sent.after(self.order.lease / 3);
+                next = round.sent.after(self.config.lease / 3);
             } else if round.answered == self.servers.len() && round.agreed < self.majority() {
                 self.standing.lose();
                 return Ok(());
             } else {
-                next = round.sent.after(self.order.patience);
+                next = round.sent.after(self.config.patience);
             }
         }
     }
 
     fn deletion(&self) -> Cmd {
-        if self.order.naive_release {
+        if self.config.naive_release {
             let mut delete = redis::cmd("DEL");
-            delete.arg(&self.order.lock);
+            delete.arg(&self.config.lock);
             return delete;
         }
         let mut delete = redis::cmd("EVAL");
-        delete.arg(RELEASE).arg(1).arg(&self.order.lock).arg(&self.order.value);
+        delete.arg(RELEASE).arg(1).arg(&self.config.lock).arg(&self.config.value);
         delete
     }
 
@@ -176,7 +176,7 @@ impl Lock {
             if round.answered == self.servers.len() || self.servers.len() > 1 {
                 return Ok(());
             }
-            sleep(self.order.patience.saturating_sub(Stamp::now().since(round.sent))).await;
+            sleep(self.config.patience.saturating_sub(Stamp::now().since(round.sent))).await;
         }
     }
 }

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 
-use crate::said::{Grant, Order, Service, What, Why};
+use crate::protocol::{ClientConfig, ClientEventKind, Grant, Service, Why};
 use job::Job;
 use standing::{Standing, say, wait_for_go_ahead};
 
@@ -34,13 +34,17 @@ enum Lock {
 }
 
 impl Lock {
-    async fn connect(order: &Order, number: usize, standing: Arc<Standing>) -> Result<Lock> {
-        Ok(match order.service {
-            Service::Etcd => Lock::Etcd(etcd::Lock::connect(order, number, standing).await?),
+    async fn connect(
+        config: &ClientConfig,
+        number: usize,
+        standing: Arc<Standing>,
+    ) -> Result<Lock> {
+        Ok(match config.service {
+            Service::Etcd => Lock::Etcd(etcd::Lock::connect(config, number, standing).await?),
             Service::ZooKeeper => {
-                Lock::ZooKeeper(zookeeper::Lock::connect(order, number, standing).await?)
+                Lock::ZooKeeper(zookeeper::Lock::connect(config, number, standing).await?)
             }
-            Service::Keys => Lock::Keys(keys::Lock::connect(order, standing).await?),
+            Service::Keys => Lock::Keys(keys::Lock::connect(config, standing).await?),
         })
     }
 
@@ -76,29 +80,29 @@ impl Lock {
 /// # Errors
 ///
 /// If the order cannot be read, or something fails that a client cannot deal with.
-pub fn run(order: &str, number: &str) -> Result<()> {
-    let order: Order = serde_json::from_str(order).context("the order cannot be read")?;
+pub fn run(config: &str, number: &str) -> Result<()> {
+    let config: ClientConfig = serde_json::from_str(config).context("the order cannot be read")?;
     let number: usize = number.parse().context("clients have numbers")?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let result = runtime.block_on(drive(order, number));
+    let result = runtime.block_on(drive(config, number));
     // The run does not wait for what the libraries still do in the background.
     runtime.shutdown_background();
     result
 }
 
-async fn drive(order: Order, number: usize) -> Result<()> {
+async fn drive(config: ClientConfig, number: usize) -> Result<()> {
     let standing = Arc::new(Standing::default());
-    let job = Job::connect(order.clone(), number, standing.clone())?;
-    let mut lock = Lock::connect(&order, number, standing).await?;
-    say(What::Ready);
+    let job = Job::connect(config.clone(), number, standing.clone())?;
+    let mut lock = Lock::connect(&config, number, standing).await?;
+    say(ClientEventKind::Ready);
     tokio::task::spawn_blocking(wait_for_go_ahead).await??;
 
-    say(What::Asked);
+    say(ClientEventKind::Asked);
     let Attempt::Acquired(grant) = lock.acquire().await? else {
-        say(What::GaveUp { why: Why::SessionEnded });
+        say(ClientEventKind::GaveUp { why: Why::SessionEnded });
         return Ok(());
     };
-    if order.renew {
+    if config.renew {
         let working = tokio::task::spawn_blocking(move || job.work_through(grant));
         tokio::select! {
             worked = working => worked??,
@@ -107,9 +111,9 @@ async fn drive(order: Order, number: usize) -> Result<()> {
     } else {
         job.work_through(grant)?;
     }
-    say(What::Releasing);
+    say(ClientEventKind::Releasing);
     lock.release().await?;
-    say(What::Finished);
+    say(ClientEventKind::Finished);
     Ok(())
 }
 

@@ -5,12 +5,12 @@ use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Result, ensure};
 
-use crate::said::{Said, What};
+use crate::protocol::{ClientEvent, ClientEventKind};
 use crate::time::Stamp;
 
 /// Tells the harness that something has happened just now.
-pub fn say(what: What) {
-    let said = Said { at: Stamp::now(), what };
+pub fn say(what: ClientEventKind) {
+    let said = ClientEvent { at: Stamp::now(), what };
     if let Ok(line) = serde_json::to_string(&said) {
         println!("{line}");
     }
@@ -56,7 +56,7 @@ impl Standing {
             known.holds
         });
         if holds {
-            say(What::Extended { until });
+            say(ClientEventKind::Extended { until });
         }
     }
 
@@ -69,7 +69,7 @@ impl Standing {
     pub fn lose(&self) {
         let news = self.with(|known| known.holds && !std::mem::replace(&mut known.lost, true));
         if news {
-            say(What::LearnedLoss);
+            say(ClientEventKind::LearnedLoss);
         }
     }
 
@@ -79,7 +79,7 @@ impl Standing {
             known.holds && std::mem::replace(&mut known.in_doubt, in_doubt) != in_doubt
         });
         if news {
-            say(if in_doubt { What::InDoubt } else { What::BackInTouch });
+            say(if in_doubt { ClientEventKind::InDoubt } else { ClientEventKind::BackInTouch });
         }
     }
 

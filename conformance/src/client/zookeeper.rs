@@ -9,7 +9,7 @@ use zookeeper_client::{Acls, Client, Error, LockOptions, LockPrefix, SessionStat
 
 use super::Attempt;
 use super::standing::Standing;
-use crate::said::{Grant, Order};
+use crate::protocol::{ClientConfig, Grant};
 use crate::time::{Stamp, sleep_until};
 
 /// The protocol of one client.
@@ -28,19 +28,23 @@ pub struct Lock {
 
 impl Lock {
     /// Connects a client, which gives it a session.
-    pub async fn connect(order: &Order, number: usize, standing: Arc<Standing>) -> Result<Lock> {
-        let servers: Vec<String> = order.servers.iter().map(ToString::to_string).collect();
+    pub async fn connect(
+        config: &ClientConfig,
+        number: usize,
+        standing: Arc<Standing>,
+    ) -> Result<Lock> {
+        let servers: Vec<String> = config.servers.iter().map(ToString::to_string).collect();
         let client = Client::connector()
-            .with_session_timeout(order.lease)
+            .with_session_timeout(config.lease)
             .connect(&servers.join(","))
             .await
             .context("ZooKeeper does not answer")?;
         let timeout = client.session_timeout();
         Ok(Lock {
             client,
-            prefix: format!("/{}/lock-{number}-", order.lock),
+            prefix: format!("/{}/lock-{number}-", config.lock),
             timeout,
-            patience: order.patience,
+            patience: config.patience,
             standing,
             znode: String::new(),
             alive: Stamp::now(),

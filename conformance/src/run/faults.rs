@@ -1,10 +1,10 @@
 //! Carries out the faults of a run on real processes, links and servers.
 
 use anyhow::{Result, bail};
-use lock_simulator::sim::{ClientId, EventKind, Fault, FaultKind, Node, Protocol, ServerId, Way};
+use lock_simulator::sim::{ClientId, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId};
 
 use super::{Due, Stage};
-use crate::link::Link;
+use crate::proxy::Proxy;
 use crate::time::{Stamp, real};
 
 impl Stage {
@@ -13,9 +13,9 @@ impl Stage {
     }
 
     /// The ways from a client to a server, or to all of them.
-    fn links(&self, client: ClientId, server: Option<ServerId>) -> impl Iterator<Item = &Link> {
-        let of = self.players.iter().filter(move |player| player.client == client);
-        of.flat_map(|player| player.servers.iter().enumerate())
+    fn proxies(&self, client: ClientId, server: Option<ServerId>) -> impl Iterator<Item = &Proxy> {
+        let of = self.participants.iter().filter(move |participant| participant.client == client);
+        of.flat_map(|participant| participant.servers.iter().enumerate())
             .filter(move |&(place, _)| server.is_none_or(|server| server.index() == place))
             .map(|(_, link)| link)
     }
@@ -29,33 +29,37 @@ impl Stage {
         match fault.kind {
             FaultKind::Pause { client, length } => {
                 // Nothing happens to a client that is done, as in the model.
-                let Some(player) = self.player(client).filter(|player| !player.ended) else {
+                let Some(participant) =
+                    self.participant(client).filter(|participant| !participant.ended)
+                else {
                     return Ok(());
                 };
-                if length.is_zero() || !player.process.stop().await? {
+                if length.is_zero() || !participant.process.stop().await? {
                     return Ok(());
                 }
                 self.note(Node::Client(client), EventKind::Paused { length });
                 lasts = Some(length);
             }
             FaultKind::Crash { client } => {
-                let Some(player) = self.player(client).filter(|player| !player.ended) else {
+                let Some(participant) =
+                    self.participant(client).filter(|participant| !participant.ended)
+                else {
                     return Ok(());
                 };
-                player.crashed = player.process.crash()?;
-                if !player.crashed {
+                participant.crashed = participant.process.crash()?;
+                if !participant.crashed {
                     return Ok(());
                 }
                 self.note(Node::Client(client), EventKind::Crashed);
             }
-            FaultKind::Delay { client, way: Way::ToStorage, by: Some(by) } => {
-                if let Some(player) = self.player(client) {
-                    player.delay += real(by);
+            FaultKind::Delay { client, way: Route::ToStorage, by: Some(by) } => {
+                if let Some(participant) = self.participant(client) {
+                    participant.delay += real(by);
                 }
             }
             FaultKind::Delay { .. } => bail!("only writes can be delayed, and no message lost"),
-            FaultKind::Cut { client, server, length } => {
-                self.links(client, server).for_each(Link::cut);
+            FaultKind::Partition { client, server, length } => {
+                self.proxies(client, server).for_each(Proxy::cut);
                 self.note(Node::Client(client), EventKind::CutOff { server, length });
                 lasts = length;
             }
@@ -81,7 +85,9 @@ impl Stage {
                 self.note(first, what);
                 let elsewhere = self.servers.lock().await.fail_over().await?;
                 if let Some(address) = elsewhere {
-                    for link in self.players.iter().flat_map(|player| &player.servers) {
+                    for link in
+                        self.participants.iter().flat_map(|participant| &participant.servers)
+                    {
                         link.lead_to(address);
                     }
                     self.witnesses.turn_to(address);
@@ -92,7 +98,7 @@ impl Stage {
             // A fault from the beginning was prepared before the run, but its length counts from
             // the start.
             let begin = Stamp::now().max(self.record.start);
-            self.agenda.push((begin.after(real(length)), Due::End(fault)));
+            self.event_queue.push((begin.after(real(length)), Due::End(fault)));
         }
         Ok(())
     }
@@ -101,14 +107,15 @@ impl Stage {
     pub(super) async fn end(&mut self, fault: Fault) -> Result<()> {
         match fault.kind {
             FaultKind::Pause { client, .. } => {
-                if let Some(player) = self.player(client).filter(|player| !player.ended)
-                    && player.process.wake()?
+                if let Some(participant) =
+                    self.participant(client).filter(|participant| !participant.ended)
+                    && participant.process.wake()?
                 {
                     self.note(Node::Client(client), EventKind::Woke);
                 }
             }
-            FaultKind::Cut { client, server, .. } => {
-                self.links(client, server).for_each(Link::restore);
+            FaultKind::Partition { client, server, .. } => {
+                self.proxies(client, server).for_each(Proxy::restore);
                 self.note(Node::Client(client), EventKind::Reconnected { server });
             }
             FaultKind::ServerCrash { server, .. } => {
@@ -137,6 +144,6 @@ fn is_about_servers(kind: &FaultKind) -> bool {
         | FaultKind::SetClock { .. }
         | FaultKind::Crash { .. }
         | FaultKind::Delay { .. }
-        | FaultKind::Cut { .. } => false,
+        | FaultKind::Partition { .. } => false,
     }
 }

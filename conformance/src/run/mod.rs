@@ -14,15 +14,15 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use lock_simulator::sim::{
-    self, Anchor, ClientId, ClockSetting, EventKind, Extension, Fault, Node, Params, Protocol,
+    self, Anchor, ClientId, ClockSetting, EventKind, Fault, Node, Params, Protocol, RenewMode,
     Setup, Start, Time, TokenSource, Trace,
 };
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use crate::home::Home;
-use crate::link::Link;
-use crate::said::{Order, Said, Service, What};
+use crate::protocol::{ClientConfig, ClientEvent, ClientEventKind, Service};
+use crate::proxy::Proxy;
+use crate::sandbox::Sandbox;
 use crate::servers::Servers;
 use crate::storage::Storage;
 use crate::time::{Stamp, real, sleep_until};
@@ -73,7 +73,7 @@ const TRIES: u32 = 5;
 /// If something fails that is not a fault of the setup, such as a client that does not get ready,
 /// or if the machine is too busy.
 pub async fn run(
-    home: &Home,
+    sandbox: &Sandbox,
     setup: Setup,
     lock: &str,
     servers: impl AsyncFn() -> Result<Shared>,
@@ -81,7 +81,7 @@ pub async fn run(
     for attempt in 0..TRIES {
         let servers = servers().await?;
         let stalls = Stalls::watch();
-        let observed = once(home, &servers, setup, &format!("{lock}-{attempt}")).await;
+        let observed = once(sandbox, &servers, setup, &format!("{lock}-{attempt}")).await;
         let still = stalls.longest();
         if still <= STILL {
             return Ok(Observed { stalls: attempt, ..observed? });
@@ -91,8 +91,8 @@ pub async fn run(
     bail!("the machine is too busy: it stood still during each of {TRIES} runs")
 }
 
-async fn once(home: &Home, servers: &Shared, setup: Setup, lock: &str) -> Result<Observed> {
-    let mut stage = Stage::set(home, servers, setup, lock).await?;
+async fn once(sandbox: &Sandbox, servers: &Shared, setup: Setup, lock: &str) -> Result<Observed> {
+    let mut stage = Stage::set(sandbox, servers, setup, lock).await?;
     stage.play().await?;
     Ok(stage.observed())
 }
@@ -109,11 +109,11 @@ enum Due {
 }
 
 /// A client and its links to the servers and the storage.
-struct Player {
+struct Participant {
     client: ClientId,
     process: Process,
-    servers: Vec<Link>,
-    storage: Link,
+    servers: Vec<Proxy>,
+    storage: Proxy,
     /// How much longer than usual its next write takes.
     delay: Duration,
     /// Whether the process has ended.
@@ -125,10 +125,10 @@ struct Player {
 struct Stage {
     setup: Setup,
     servers: Shared,
-    players: Vec<Player>,
+    participants: Vec<Participant>,
     storage: Storage,
     heard: mpsc::UnboundedReceiver<(ClientId, Heard)>,
-    agenda: Vec<(Stamp, Due)>,
+    event_queue: Vec<(Stamp, Due)>,
     /// Faults that wait for a client to come to a point of its job.
     waiting: Vec<Fault>,
     witnesses: Witnesses,
@@ -136,30 +136,30 @@ struct Stage {
 }
 
 impl Stage {
-    async fn set(home: &Home, servers: &Shared, setup: Setup, lock: &str) -> Result<Stage> {
+    async fn set(sandbox: &Sandbox, servers: &Shared, setup: Setup, lock: &str) -> Result<Stage> {
         let params = setup.params();
         if let Some(what) = left_out(params) {
             bail!("{what} cannot be run on real servers");
         }
         let service = Service::of(params.service).context("nobody can run this service")?;
         let latency = real(params.latency);
-        let storage = Storage::start(home.ip(), params.storage).await?;
+        let storage = Storage::start(sandbox.ip(), params.storage).await?;
         let (to, heard) = mpsc::unbounded_channel();
         let (addresses, witnesses) = {
             let servers = servers.lock().await;
             (servers.addresses(), servers.witness(lock).await?)
         };
-        let mut players = Vec::new();
+        let mut participants = Vec::new();
         for client in setup.clients() {
-            let mut links = Vec::new();
+            let mut proxies = Vec::new();
             for &address in &addresses {
-                links.push(Link::open(home.ip(), address, latency).await?);
+                proxies.push(Proxy::open(sandbox.ip(), address, latency).await?);
             }
-            let to_storage = Link::open(home.ip(), storage.address(), latency).await?;
+            let to_storage = Proxy::open(sandbox.ip(), storage.address(), latency).await?;
             let job = setup.job(client);
-            let order = Order {
+            let config = ClientConfig {
                 service,
-                servers: links.iter().map(Link::address).collect(),
+                servers: proxies.iter().map(Proxy::address).collect(),
                 storage: to_storage.address(),
                 lock: lock.to_owned(),
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
@@ -167,18 +167,26 @@ impl Stage {
                 work: real(job.work),
                 renew: job.renew && !job.blocks_on_write,
                 check: job.check,
-                obey: job.obey,
-                mark: params.mark,
+                obey: job.abort_on_lease_loss,
+                mark: params.fence_reads,
                 patience: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),
                 drift_allowance: real(setup.drift_allowance()),
                 retry: real(params.retry),
-                naive_release: Order::is_naive(params.release),
+                naive_release: ClientConfig::is_naive(params.release),
             };
-            let process = Process::start(home, client, &order, to.clone())?;
-            let (servers, storage) = (links, to_storage);
+            let process = Process::start(sandbox, client, &config, to.clone())?;
+            let (servers, storage) = (proxies, to_storage);
             let (delay, ended, crashed) = (Duration::ZERO, false, false);
-            players.push(Player { client, process, servers, storage, delay, ended, crashed });
+            participants.push(Participant {
+                client,
+                process,
+                servers,
+                storage,
+                delay,
+                ended,
+                crashed,
+            });
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
         let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::ServerCrash { .. });
@@ -187,10 +195,10 @@ impl Stage {
         let mut stage = Stage {
             setup,
             servers: servers.clone(),
-            players,
+            participants,
             storage,
             heard,
-            agenda: Vec::new(),
+            event_queue: Vec::new(),
             waiting: Vec::new(),
             witnesses: Witnesses::start(witnesses, keep),
             record: Record {
@@ -207,13 +215,15 @@ impl Stage {
 
     async fn all_ready(&mut self) -> Result<()> {
         let mut ready = 0;
-        while ready < self.players.len() {
+        while ready < self.participants.len() {
             match self.heard.recv().await {
-                Some((_, Heard::Said(Said { what: What::Ready, .. }))) => ready += 1,
+                Some((_, Heard::ClientEvent(ClientEvent { what: ClientEventKind::Ready, .. }))) => {
+                    ready += 1
+                }
                 Some((client, Heard::Ended(problem))) => {
                     bail!("client {client} ended before the run: {}", problem.unwrap_or_default());
                 }
-                Some((client, Heard::Said(_))) => bail!("client {client} does not wait"),
+                Some((client, Heard::ClientEvent(_))) => bail!("client {client} does not wait"),
                 None => bail!("the clients are gone"),
             }
         }
@@ -224,9 +234,9 @@ impl Stage {
     async fn play(&mut self) -> Result<()> {
         let start = self.start();
         self.record.start = start;
-        for player in &self.players {
-            let asks = self.setup.params().starts.of(player.client).since(Time::ZERO);
-            self.agenda.push((start.after(real(asks)), Due::Ask(player.client)));
+        for participant in &self.participants {
+            let asks = self.setup.params().starts.of(participant.client).since(Time::ZERO);
+            self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
         }
         for fault in self.setup.faults() {
             match fault.start {
@@ -234,7 +244,7 @@ impl Stage {
                 Start::At(at) if at.as_micros() == 0 => self.begin(fault).await?,
                 Start::At(at) => {
                     let at = start.after(Duration::from_micros(at.as_micros()));
-                    self.agenda.push((at, Due::Begin(fault)));
+                    self.event_queue.push((at, Due::Begin(fault)));
                 }
                 Start::After { .. } => self.waiting.push(fault),
             }
@@ -242,7 +252,7 @@ impl Stage {
         let length = Duration::from_micros(Trace::of(self.setup).end.as_micros());
         let limit = start.after(length + GRACE);
         while !self.is_over() {
-            let next = self.agenda.iter().map(|&(at, _)| at).min().unwrap_or(limit);
+            let next = self.event_queue.iter().map(|&(at, _)| at).min().unwrap_or(limit);
             tokio::select! {
                 heard = self.heard.recv() => {
                     let (client, heard) = heard.context("the clients are gone")?;
@@ -271,23 +281,24 @@ impl Stage {
 
     /// Whether everybody is done or dead. A pause that is not over keeps its client from that.
     fn is_over(&self) -> bool {
-        self.players.iter().all(|player| player.ended)
+        self.participants.iter().all(|participant| participant.ended)
     }
 
     /// Who is not done, and what each of them said last.
     fn who_is_left(&self) -> String {
-        let left = self.players.iter().filter(|player| !player.ended).map(|player| {
-            let mut said = self.record.said.iter().rev();
-            let last = said.find(|(client, _)| *client == player.client);
-            let last = last.map_or("nothing".into(), |(_, said)| format!("{:?}", said.what));
-            format!("{} said {last} last", player.client)
-        });
+        let left =
+            self.participants.iter().filter(|participant| !participant.ended).map(|participant| {
+                let mut said = self.record.said.iter().rev();
+                let last = said.find(|(client, _)| *client == participant.client);
+                let last = last.map_or("nothing".into(), |(_, said)| format!("{:?}", said.what));
+                format!("{} said {last} last", participant.client)
+            });
         left.collect::<Vec<String>>().join("; ")
     }
 
     /// Waits for what is still on its way, and for the witnesses to see the end of it.
     async fn settle(&mut self) -> Result<()> {
-        let sent = |said: &&(ClientId, Said)| said.1.what == What::WriteSent;
+        let sent = |said: &&(ClientId, ClientEvent)| said.1.what == ClientEventKind::WriteSent;
         let sent = self.record.said.iter().filter(sent).count();
         let longest = self.setup.faults().iter().map(|fault| fault.kind.length()).max();
         let limit = Stamp::now().after(real(longest.unwrap_or_default()) + SLACK);
@@ -307,27 +318,27 @@ impl Stage {
     async fn hear(&mut self, client: ClientId, heard: Heard) -> Result<()> {
         match heard {
             Heard::Ended(problem) => {
-                let Some(player) = self.player(client) else {
+                let Some(participant) = self.participant(client) else {
                     return Ok(());
                 };
-                player.ended = true;
-                if let Some(problem) = problem.filter(|_| !player.crashed) {
+                participant.ended = true;
+                if let Some(problem) = problem.filter(|_| !participant.crashed) {
                     bail!("client {client} failed: {problem}");
                 }
             }
-            Heard::Said(said) => {
+            Heard::ClientEvent(said) => {
                 let (at, what) = (said.at, said.what.clone());
                 self.record.said.push((client, said));
                 if let Some(anchor) = anchor(&what) {
                     self.reach(client, anchor, at).await?;
                 }
                 if what.waits_for_leave()
-                    && let Some(player) = self.player(client)
+                    && let Some(participant) = self.participant(client)
                 {
-                    if what == What::AboutToWrite {
-                        player.storage.delay_next(std::mem::take(&mut player.delay));
+                    if what == ClientEventKind::AboutToWrite {
+                        participant.storage.delay_next(std::mem::take(&mut participant.delay));
                     }
-                    player.process.give_leave().await;
+                    participant.process.give_leave().await;
                 }
             }
         }
@@ -346,7 +357,7 @@ impl Stage {
                     if offset.is_zero() {
                         self.begin(fault).await?;
                     } else {
-                        self.agenda.push((at.after(real(offset)), Due::Begin(fault)));
+                        self.event_queue.push((at.after(real(offset)), Due::Begin(fault)));
                     }
                 }
                 Start::After { .. } | Start::At(_) => rest.push(fault),
@@ -358,15 +369,15 @@ impl Stage {
 
     /// Does everything that is due by now.
     async fn act(&mut self, now: Stamp) -> Result<()> {
-        let (due, later) = std::mem::take(&mut self.agenda)
+        let (due, later) = std::mem::take(&mut self.event_queue)
             .into_iter()
             .partition::<Vec<_>, _>(|&(at, _)| at <= now);
-        self.agenda = later;
+        self.event_queue = later;
         for (_, due) in due {
             match due {
                 Due::Ask(client) => {
-                    if let Some(player) = self.player(client) {
-                        player.process.give_leave().await;
+                    if let Some(participant) = self.participant(client) {
+                        participant.process.give_leave().await;
                     }
                 }
                 Due::Begin(fault) => self.begin(fault).await?,
@@ -376,8 +387,8 @@ impl Stage {
         Ok(())
     }
 
-    fn player(&mut self, client: ClientId) -> Option<&mut Player> {
-        self.players.iter_mut().find(|player| player.client == client)
+    fn participant(&mut self, client: ClientId) -> Option<&mut Participant> {
+        self.participants.iter_mut().find(|participant| participant.client == client)
     }
 
     fn observed(mut self) -> Observed {
@@ -385,7 +396,7 @@ impl Stage {
         self.record.sights = self.witnesses.sights();
         let mut tokens: Vec<(ClientId, u64)> = Vec::new();
         for (client, said) in &self.record.said {
-            if let What::Acquired { grant, .. } = &said.what {
+            if let ClientEventKind::Acquired { grant, .. } = &said.what {
                 tokens.extend(grant.token.map(|token| (*client, token)));
             }
         }
@@ -398,11 +409,11 @@ impl Stage {
 fn left_out(params: &Params) -> Option<&'static str> {
     if params.token != TokenSource::None {
         Some("token=incr")
-    } else if params.extend != Extension::Safe {
+    } else if params.extend != RenewMode::Safe {
         Some("a careless extend")
     } else if params.renewal() == sim::Renewal::Work && params.work >= params.lease / 3 {
         Some("renewals that stop at the write")
-    } else if params.again {
+    } else if params.retry_job {
         Some("again=on")
     } else if params.clock != ClockSetting::Step {
         Some("clock=slew")
@@ -414,12 +425,12 @@ fn left_out(params: &Params) -> Option<&'static str> {
 }
 
 /// The point of its job to which a client has come.
-fn anchor(what: &What) -> Option<Anchor> {
+fn anchor(what: &ClientEventKind) -> Option<Anchor> {
     match what {
-        What::Acquired { .. } => Some(Anchor::Acquired),
-        What::Read { .. } => Some(Anchor::Work),
-        What::Checked { good: true } => Some(Anchor::Checked),
-        What::AboutToWrite => Some(Anchor::Write),
+        ClientEventKind::Acquired { .. } => Some(Anchor::Acquired),
+        ClientEventKind::Read { .. } => Some(Anchor::Work),
+        ClientEventKind::Checked { good: true } => Some(Anchor::Checked),
+        ClientEventKind::AboutToWrite => Some(Anchor::Write),
         _ => None,
     }
 }

@@ -13,8 +13,8 @@ use tokio::process::{Child, ChildStdin};
 use tokio::sync::mpsc;
 use tokio::time::sleep;
 
-use crate::home::Home;
-use crate::said::{Order, Said};
+use crate::protocol::{ClientConfig, ClientEvent};
+use crate::sandbox::Sandbox;
 
 /// The first word of a client's command line.
 pub const CLIENT: &str = "client";
@@ -22,7 +22,7 @@ pub const CLIENT: &str = "client";
 /// What the harness hears of a client.
 pub enum Heard {
     /// It says something.
-    Said(Said),
+    ClientEvent(ClientEvent),
     /// It has ended. The message says what went wrong, if anything did.
     Ended(Option<String>),
 }
@@ -40,15 +40,15 @@ impl Process {
     ///
     /// If no process can be started.
     pub fn start(
-        home: &Home,
+        sandbox: &Sandbox,
         client: ClientId,
-        order: &Order,
+        config: &ClientConfig,
         to: mpsc::UnboundedSender<(ClientId, Heard)>,
     ) -> Result<Process> {
         let program = std::env::current_exe()?;
-        let mut child = home
+        let mut child = sandbox
             .command(program)
-            .args([CLIENT, &client.index().to_string(), &serde_json::to_string(order)?])
+            .args([CLIENT, &client.index().to_string(), &serde_json::to_string(config)?])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
@@ -123,7 +123,7 @@ async fn listen(client: ClientId, mut child: Child, to: mpsc::UnboundedSender<(C
         let mut lines = BufReader::new(stdout?).lines();
         while let Ok(Some(line)) = lines.next_line().await {
             let said = serde_json::from_str(&line).ok()?;
-            to.send((client, Heard::Said(said))).ok()?;
+            to.send((client, Heard::ClientEvent(said))).ok()?;
         }
         Some(())
     };

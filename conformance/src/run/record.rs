@@ -6,7 +6,7 @@ use lock_simulator::sim::{
 };
 
 use super::truth::{self, Known, Rule, Sight};
-use crate::said::{Grant, Said, What, Why};
+use crate::protocol::{ClientEvent, ClientEventKind, Grant, Why};
 use crate::storage::{Arrival, Refused};
 use crate::time::Stamp;
 
@@ -15,7 +15,7 @@ pub struct Record {
     /// When the run began.
     pub start: Stamp,
     /// What the clients said.
-    pub said: Vec<(ClientId, Said)>,
+    pub said: Vec<(ClientId, ClientEvent)>,
     /// What became of the writes.
     pub arrivals: Vec<Arrival>,
     /// What the witnesses saw.
@@ -46,12 +46,12 @@ impl Record {
     /// The lease and the token with which a client got the lock, if it did.
     pub fn grant(&self, client: ClientId) -> Option<Grant> {
         self.said_by(client).find_map(|said| match said.what {
-            What::Acquired { grant, .. } => Some(grant),
+            ClientEventKind::Acquired { grant, .. } => Some(grant),
             _ => None,
         })
     }
 
-    fn said_by(&self, client: ClientId) -> impl Iterator<Item = &Said> {
+    fn said_by(&self, client: ClientId) -> impl Iterator<Item = &ClientEvent> {
         self.said.iter().filter(move |(who, _)| *who == client).map(|(_, said)| said)
     }
 
@@ -60,31 +60,38 @@ impl Record {
     }
 
     fn clients(&self, setup: &Setup) -> Vec<Event> {
-        let told = |&(client, ref said): &(ClientId, Said)| {
+        let told = |&(client, ref said): &(ClientId, ClientEvent)| {
             let token = self.token(client).map(Token::from);
             let value = Some(LockValue::new(0, client));
             let kind = match said.what {
-                What::Ready | What::AboutToWrite => return None,
-                What::Asked => EventKind::Asked,
-                What::Refused { won, answered, retry_in } => {
+                ClientEventKind::Ready | ClientEventKind::AboutToWrite => return None,
+                ClientEventKind::Asked => EventKind::Asked,
+                ClientEventKind::Refused { won, answered, retry_in } => {
                     EventKind::Refused { won, answered, retry_in: crate::time::model(retry_in) }
                 }
-                What::Acquired { until, .. } => {
+                ClientEventKind::Acquired { until, .. } => {
                     EventKind::Acquired { token, value, until: until.in_run(self.start) }
                 }
-                What::Extended { until } => EventKind::Extended { until: until.in_run(self.start) },
-                What::LearnedLoss => {
-                    EventKind::LearnedLoss { heeded: setup.job(client).obey, assumed: false }
+                ClientEventKind::Extended { until } => {
+                    EventKind::Extended { until: until.in_run(self.start) }
                 }
-                What::InDoubt => EventKind::InDoubt,
-                What::BackInTouch => EventKind::BackInTouch,
-                What::Read { version } => {
+                ClientEventKind::LearnedLoss => EventKind::LearnedLoss {
+                    heeded: setup.job(client).abort_on_lease_loss,
+                    assumed: false,
+                },
+                ClientEventKind::InDoubt => EventKind::InDoubt,
+                ClientEventKind::BackInTouch => EventKind::BackInTouch,
+                ClientEventKind::Read { version } => {
                     EventKind::Read { value: self.writer(version), version: Version::from(version) }
                 }
-                What::Checked { good } => EventKind::Checked { good },
-                What::WriteSent => EventKind::WriteSent { token, base: self.base(client) },
-                What::WriteAnswered { accepted } => EventKind::WriteAnswered { accepted },
-                What::GaveUp { why } => EventKind::GaveUp {
+                ClientEventKind::Checked { good } => EventKind::Checked { good },
+                ClientEventKind::WriteSent => {
+                    EventKind::WriteSent { token, base: self.base(client) }
+                }
+                ClientEventKind::WriteAnswered { accepted } => {
+                    EventKind::WriteAnswered { accepted }
+                }
+                ClientEventKind::GaveUp { why } => EventKind::GaveUp {
                     why: match why {
                         Why::LeaseOver => GaveUp::LeaseOver,
                         Why::Obeyed => GaveUp::Obeyed,
@@ -92,8 +99,8 @@ impl Record {
                         Why::SessionEnded => GaveUp::SessionEnded,
                     },
                 },
-                What::Releasing => EventKind::Releasing,
-                What::Finished => EventKind::Finished,
+                ClientEventKind::Releasing => EventKind::Releasing,
+                ClientEventKind::Finished => EventKind::Finished,
             };
             Some(self.event(said.at, Node::Client(client), kind))
         };
@@ -108,7 +115,7 @@ impl Record {
 
     fn base(&self, client: ClientId) -> Version {
         let read = self.said_by(client).find_map(|said| match said.what {
-            What::Read { version } => Some(version),
+            ClientEventKind::Read { version } => Some(version),
             _ => None,
         });
         Version::from(read.unwrap_or_default())
@@ -125,10 +132,11 @@ impl Record {
                     until = None;
                 }
                 match said.what {
-                    What::Acquired { until: end, .. } | What::Extended { until: end } => {
+                    ClientEventKind::Acquired { until: end, .. }
+                    | ClientEventKind::Extended { until: end } => {
                         until = Some(end);
                     }
-                    What::Releasing => until = None,
+                    ClientEventKind::Releasing => until = None,
                     _ => {}
                 }
             }
@@ -184,7 +192,7 @@ impl Record {
             start: self.start,
             tokens: &|client| self.token(client).map(Token::from),
             released: &|client| {
-                let released = |said: &&Said| said.what == What::Releasing;
+                let released = |said: &&ClientEvent| said.what == ClientEventKind::Releasing;
                 self.said_by(client).find(released).map(|said| said.at)
             },
             forgot: &forgot,
@@ -198,12 +206,15 @@ impl Record {
             let dead = self.done.iter().any(|&(_, actor, kind)| {
                 actor == Node::Client(client) && kind == EventKind::Crashed
             });
-            let said = |is: fn(&What) -> bool| self.said_by(client).any(|said| is(&said.what));
-            let over = said(|what| matches!(what, What::Finished | What::GaveUp { .. }));
+            let said =
+                |is: fn(&ClientEventKind) -> bool| self.said_by(client).any(|said| is(&said.what));
+            let over = said(|what| {
+                matches!(what, ClientEventKind::Finished | ClientEventKind::GaveUp { .. })
+            });
             if dead || over {
                 continue;
             }
-            if said(|what| matches!(what, What::Acquired { .. })) {
+            if said(|what| matches!(what, ClientEventKind::Acquired { .. })) {
                 end.unfinished.push(client);
             } else {
                 end.waiting.push(client);

@@ -9,7 +9,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
 use super::{Clock, Entry, Program, client, until_it_works};
-use crate::home::Home;
+use crate::sandbox::Sandbox;
 
 /// The package of Debian that has the program.
 const PACKAGE: &str = "etcd-server";
@@ -29,15 +29,15 @@ struct Member {
 
 impl Etcd {
     /// Starts `count` members, and waits until they have a leader.
-    pub async fn start(home: &Home, count: usize, clock: bool) -> Result<Etcd> {
-        let peers: Vec<SocketAddr> = (0..count).map(|_| home.address()).collect();
+    pub async fn start(sandbox: &Sandbox, count: usize, clock: bool) -> Result<Etcd> {
+        let peers: Vec<SocketAddr> = (0..count).map(|_| sandbox.address()).collect();
         let cluster: Vec<String> =
             peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
         let (mut addresses, mut programs) = (Vec::new(), Vec::new());
         for (number, peer) in peers.iter().enumerate() {
-            let (address, folder) = (home.address(), home.folder("etcd")?);
+            let (address, folder) = (sandbox.address(), sandbox.folder("etcd")?);
             let (client, peer) = (format!("http://{address}"), format!("http://{peer}"));
-            let mut command = home.command("etcd");
+            let mut command = sandbox.command("etcd");
             command
                 .args(["--name", &format!("m{number}"), "--log-level", "warn"])
                 .arg("--data-dir")
@@ -140,8 +140,8 @@ impl Witness {
 }
 
 /// The installed release.
-pub async fn version(home: &Home) -> Result<String> {
-    let output = home.command("etcd").arg("--version").output().await;
+pub async fn version(sandbox: &Sandbox) -> Result<String> {
+    let output = sandbox.command("etcd").arg("--version").output().await;
     let output = output.with_context(|| {
         format!("etcd is not installed (on Debian: `apt-get install {PACKAGE}`)")
     })?;

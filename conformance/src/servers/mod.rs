@@ -13,7 +13,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use lock_simulator::sim::{ClientId, Fault, FaultKind, Scenario, ServerId, ServiceKind, Setup};
 use tokio::time::{sleep, timeout};
 
-use crate::home::Home;
+use crate::sandbox::Sandbox;
 use clock::Clock;
 use program::Program;
 
@@ -101,30 +101,30 @@ impl Servers {
     /// # Errors
     ///
     /// Names what is not installed, or does not start.
-    pub async fn start(home: &Home, needs: Needs) -> Result<Servers> {
+    pub async fn start(sandbox: &Sandbox, needs: Needs) -> Result<Servers> {
         let count = usize::from(needs.servers);
         let starting = async {
             Ok(match needs.service {
                 ServiceKind::Etcd => {
-                    Servers::Etcd(etcd::Etcd::start(home, count, needs.clock).await?)
+                    Servers::Etcd(etcd::Etcd::start(sandbox, count, needs.clock).await?)
                 }
                 ServiceKind::ZooKeeper => {
                     let tick = needs.tick;
                     Servers::ZooKeeper(
-                        zookeeper::ZooKeeper::start(home, count, tick, needs.clock).await?,
+                        zookeeper::ZooKeeper::start(sandbox, count, tick, needs.clock).await?,
                     )
                 }
                 ServiceKind::Redis if count == 2 => {
-                    Servers::Redis(redis::Redis::start_with_replica(home, needs.lag).await?)
+                    Servers::Redis(redis::Redis::start_with_replica(sandbox, needs.lag).await?)
                 }
                 ServiceKind::Redis | ServiceKind::Redlock => {
-                    Servers::Redis(redis::Redis::start(home, count, needs.clock).await?)
+                    Servers::Redis(redis::Redis::start(sandbox, count, needs.clock).await?)
                 }
                 ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
             })
         };
         let word = needs.service.word();
-        let _turn = home.turn().await;
+        let _turn = sandbox.turn().await;
         timeout(START, starting)
             .await
             .with_context(|| format!("{word} does not answer within {} s", START.as_secs()))?
@@ -279,11 +279,11 @@ impl Witness {
 /// # Errors
 ///
 /// Names the first that is not installed.
-pub async fn version(home: &Home, service: ServiceKind) -> Result<String> {
+pub async fn version(sandbox: &Sandbox, service: ServiceKind) -> Result<String> {
     match service {
-        ServiceKind::Etcd => etcd::version(home).await,
-        ServiceKind::ZooKeeper => zookeeper::version(home).await,
-        ServiceKind::Redis | ServiceKind::Redlock => redis::version(home).await,
+        ServiceKind::Etcd => etcd::version(sandbox).await,
+        ServiceKind::ZooKeeper => zookeeper::version(sandbox).await,
+        ServiceKind::Redis | ServiceKind::Redlock => redis::version(sandbox).await,
         ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
     }
 }

@@ -9,8 +9,8 @@ use redis::aio::MultiplexedConnection;
 use tokio::time::timeout;
 
 use super::{Clock, Entry, Program, client, until_it_works};
-use crate::home::Home;
-use crate::link::Link;
+use crate::proxy::Proxy;
+use crate::sandbox::Sandbox;
 
 /// The package of Debian that has the program.
 const PACKAGE: &str = "redis-server";
@@ -32,7 +32,7 @@ struct Server {
 struct Replica {
     server: Server,
     /// The way by which it hears of what the primary does.
-    replication: Link,
+    replication: Proxy,
 }
 
 /// How a server is started, for the first time or again.
@@ -43,9 +43,9 @@ struct Start {
 
 impl Server {
     /// Starts a server that keeps nothing on disk.
-    async fn start(home: &Home, clock: bool, arguments: &[String]) -> Result<Server> {
-        let (address, folder) = (home.address(), home.folder("redis")?);
-        let mut command = home.command("redis-server");
+    async fn start(sandbox: &Sandbox, clock: bool, arguments: &[String]) -> Result<Server> {
+        let (address, folder) = (sandbox.address(), sandbox.folder("redis")?);
+        let mut command = sandbox.command("redis-server");
         command
             .args(["--bind", &address.ip().to_string(), "--port", &address.port().to_string()])
             .args(["--save", "", "--appendonly", "no", "--repl-diskless-sync-delay", "0"])
@@ -70,23 +70,23 @@ async fn connect(address: SocketAddr) -> Result<MultiplexedConnection> {
 
 impl Redis {
     /// Starts `count` servers that know nothing of each other.
-    pub async fn start(home: &Home, count: usize, clock: bool) -> Result<Redis> {
+    pub async fn start(sandbox: &Sandbox, count: usize, clock: bool) -> Result<Redis> {
         let mut servers = Vec::new();
         for _ in 0..count {
-            servers.push(Server::start(home, clock, &[]).await?);
+            servers.push(Server::start(sandbox, clock, &[]).await?);
         }
         Ok(Redis { servers, replica: None })
     }
 
     /// Starts one server and a replica that is `lag` behind. Without a lag, the replica gets a copy
     /// of the data and hears nothing after that.
-    pub async fn start_with_replica(home: &Home, lag: Option<Duration>) -> Result<Redis> {
-        let primary = Server::start(home, false, &[]).await?;
+    pub async fn start_with_replica(sandbox: &Sandbox, lag: Option<Duration>) -> Result<Redis> {
+        let primary = Server::start(sandbox, false, &[]).await?;
         let way = lag.unwrap_or_default();
-        let replication = Link::open(home.ip(), primary.address, way).await?;
+        let replication = Proxy::open(sandbox.ip(), primary.address, way).await?;
         let to = replication.address();
         let arguments = ["--replicaof".into(), to.ip().to_string(), to.port().to_string()];
-        let mut server = Server::start(home, false, &arguments).await?;
+        let mut server = Server::start(sandbox, false, &arguments).await?;
         let address = server.address;
         until_it_works([&mut server.program], || async {
             let mut connection = connect(address).await?;
@@ -197,8 +197,8 @@ impl Witness {
 }
 
 /// The installed release.
-pub async fn version(home: &Home) -> Result<String> {
-    let output = home.command("redis-server").arg("--version").output().await;
+pub async fn version(sandbox: &Sandbox) -> Result<String> {
+    let output = sandbox.command("redis-server").arg("--version").output().await;
     let output = output.with_context(|| {
         format!("Redis is not installed (on Debian: `apt-get install {PACKAGE}`)")
     })?;

@@ -10,7 +10,7 @@ use tokio::net::TcpStream;
 use zookeeper_client::{Acls, Client, CreateMode, Error};
 
 use super::{Clock, Entry, Program, client, until_it_works};
-use crate::home::Home;
+use crate::sandbox::Sandbox;
 
 /// The package of Debian that has Java, which ZooKeeper runs on.
 const PACKAGE: &str = "default-jre-headless";
@@ -37,7 +37,7 @@ struct Server {
 impl ZooKeeper {
     /// Starts `count` servers, and waits until they have a leader.
     pub async fn start(
-        home: &Home,
+        sandbox: &Sandbox,
         count: usize,
         tick: Duration,
         clock: bool,
@@ -49,13 +49,13 @@ impl ZooKeeper {
         let mut ensemble = String::new();
         if count > 1 {
             for number in 1..=count {
-                let (peer, election) = (home.address(), home.address().port());
+                let (peer, election) = (sandbox.address(), sandbox.address().port());
                 ensemble += &format!("server.{number}={peer}:{election}\n");
             }
         }
         let (mut addresses, mut programs) = (Vec::new(), Vec::new());
         for number in 1..=count {
-            let (address, folder) = (home.address(), home.folder("zookeeper")?);
+            let (address, folder) = (sandbox.address(), sandbox.folder("zookeeper")?);
             let settings = format!(
                 "tickTime={}\ninitLimit=20\nsyncLimit=10\ndataDir={}\nclientPort={}\n\
                  clientPortAddress={}\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n\
@@ -68,7 +68,7 @@ impl ZooKeeper {
             let file = folder.join("zoo.cfg");
             fs::write(&file, settings)?;
             fs::write(folder.join("myid"), number.to_string())?;
-            let mut command = home.command("java");
+            let mut command = sandbox.command("java");
             command
                 .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
                 .args(["-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.forceSync=no"])
@@ -175,8 +175,8 @@ impl Witness {
 }
 
 /// The installed release, for which a server has to be asked.
-pub async fn version(home: &Home) -> Result<String> {
-    let servers = ZooKeeper::start(home, 1, Duration::from_secs(2), false).await?;
+pub async fn version(sandbox: &Sandbox) -> Result<String> {
+    let servers = ZooKeeper::start(sandbox, 1, Duration::from_secs(2), false).await?;
     let address = servers.addresses()[0];
     let status = status(address).await?;
     let version = status.lines().find_map(|line| line.strip_prefix("Zookeeper version: "));

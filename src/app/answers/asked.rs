@@ -6,7 +6,7 @@ use crate::app::page::Page;
 use crate::link::{Ask, Details};
 
 /// A question with its details.
-pub struct Asked<D: 'static> {
+pub struct LinkedDetails<D: 'static> {
     /// What is asked, as it was set last.
     pub details: RwSignal<D>,
     /// What the link asks for and cannot have.
@@ -14,19 +14,22 @@ pub struct Asked<D: 'static> {
     page: Page,
 }
 
-impl<D> Clone for Asked<D> {
+impl<D> Clone for LinkedDetails<D> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<D> Copy for Asked<D> {}
+impl<D> Copy for LinkedDetails<D> {}
 
-impl<D: Details + Send + Sync> Asked<D> {
+impl<D: Details + Send + Sync> LinkedDetails<D> {
     /// The question as the link has it, now and whenever that changes.
     pub fn new(page: Page, is_open: Memo<bool>) -> Self {
-        let asked =
-            Asked { details: RwSignal::new(D::default()), wrong: RwSignal::new(None), page };
+        let asked = LinkedDetails {
+            details: RwSignal::new(D::default()),
+            wrong: RwSignal::new(None),
+            page,
+        };
         let link = Memo::new(move |_| {
             page.query.with(|query| query.view.ask.filter(|ask| ask.inquiry == D::INQUIRY))
         });

@@ -2,29 +2,30 @@
 
 use leptos::prelude::*;
 
-use super::search::Sought;
-use crate::app::background::{Background, Bar, Stage};
+use super::search::SearchInput;
+use crate::app::background::{Background, Bar, TaskState};
 use crate::app::page::Page;
-use crate::explore::search::{Answer, Bad, Bounds, Cell, Table, in_short};
+use crate::explore::search::{Bounds, Cell, Counterexample, SearchAnswer, SearchTable, in_short};
 use crate::show::words::{policy_name, service_name};
 use crate::sim::{Policy, ServiceKind};
 
 /// The button, and the table below it.
 #[component]
 pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl IntoView {
-    let sought = RwSignal::new(None::<Sought>);
-    let all = Background::<Table>::new(sought.into(), is_open.into());
+    let search_input = RwSignal::new(None::<SearchInput>);
+    let all = Background::<SearchTable>::new(search_input.into(), is_open.into());
     let is_searching = Memo::new(move |_| {
-        sought.get().is_some() && matches!(all.stage.get(), Stage::Begun | Stage::Under(_))
+        search_input.get().is_some()
+            && matches!(all.stage.get(), TaskState::Begun | TaskState::Running(_))
     });
     let press = move |_| {
         if is_searching.get_untracked() {
             return all.stop();
         }
-        sought.set(Some((untrack(|| page.query.get().setup()), bounds.get_untracked())));
-        all.go_on();
+        search_input.set(Some((untrack(|| page.query.get().setup()), bounds.get_untracked())));
+        all.resume();
     };
-    let bad = move || sought.get().map(|(_, bounds)| bounds.bad.in_words());
+    let bad = move || search_input.get().map(|(_, bounds)| bounds.violation.in_words());
     let column = |&policy: &Policy| view! { <th scope="col">{policy_name(policy)}</th> };
     let rows = move || {
         let is_over = !is_searching.get();
@@ -39,7 +40,7 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
             </button>
             <Show when=move || is_searching.get()><Bar stage=all.stage label="How much of it is searched" /></Show>
         </p>
-        <Show when=move || sought.get().is_some()>
+        <Show when=move || search_input.get().is_some()>
             <div class="wrap" tabindex="0" role="region" aria-label="Every lock with every check">
                 <table class="reference">
                     <caption>"Can it happen that " {bad} "?"</caption>
@@ -76,10 +77,10 @@ fn cell(cell: Option<&Cell>, is_over: bool) -> AnyView {
         return if is_over { "not searched" } else { "…" }.into_any();
     };
     match in_short(setup, findings) {
-        (words, Some(Bad { query, .. })) => {
+        (words, Some(Counterexample { query, .. })) => {
             view! { <a href=["?", &query].concat()>{words}</a> }.into_any()
         }
-        (words, None) if findings.answer() == Answer::NothingAdded => words.into_any(),
+        (words, None) if findings.answer() == SearchAnswer::NothingAdded => words.into_any(),
         (words, None) => view! { <b>{words}</b> }.into_any(),
     }
 }

@@ -12,7 +12,7 @@ use crate::sim::{Renewal, Setup};
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
-    type Wanted = Setup;
+    type Input = Setup;
 
     fn begin(setup: &Setup) -> Report {
         Report::of(setup)
@@ -22,7 +22,7 @@ impl Task for Report {
         false
     }
 
-    fn part(&self) -> f64 {
+    fn progress(&self) -> f64 {
         1.0
     }
 }
@@ -36,7 +36,7 @@ pub fn Limits(page: Page) -> impl IntoView {
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
     let is_bad = move || report.with(|report| !report.own.survives(report.freeze));
     view! {
-        <div class="limits" aria-busy=move || work.is_behind.get().to_string()>
+        <div class="limits" aria-busy=move || work.is_stale.get().to_string()>
             <div role="status" id="limits-summary" tabindex="-1">
                 <p class="say-it" class:no=is_bad>{move || report.read().summary().0}</p>
                 <p>{move || report.read().summary().1} " " <a href="#which" data-id="code">"Choose a check, with code"</a></p>

@@ -5,7 +5,7 @@ use leptos::html::{Canvas, Div};
 use leptos::prelude::*;
 
 use super::Question;
-use super::asked::Asked;
+use super::asked::LinkedDetails;
 use crate::app::background::{Background, Progress, Task};
 use crate::app::page::{Change, Page};
 use crate::app::stage::measure;
@@ -18,19 +18,19 @@ use crate::show::words::class_meaning;
 use crate::sim::Params;
 
 /// A run, and the two settings of its map.
-type Wanted = (Params, Axes);
+type Input = (Params, Axes);
 
 /// The work on the map of a run.
 type Mapped = Background<MapBuilder>;
 
 impl Task for MapBuilder {
-    type Wanted = Wanted;
+    type Input = Input;
 
-    fn begin(&(params, axes): &Wanted) -> MapBuilder {
+    fn begin(&(params, axes): &Input) -> MapBuilder {
         MapBuilder::new(params, axes)
     }
 
-    fn turn_to(&mut self, &(params, axes): &Wanted) -> bool {
+    fn reuse_for(&mut self, &(params, axes): &Input) -> bool {
         self.turn_to(params, axes)
     }
 
@@ -38,7 +38,7 @@ impl Task for MapBuilder {
         self.advance(steps)
     }
 
-    fn part(&self) -> f64 {
+    fn progress(&self) -> f64 {
         self.part()
     }
 }
@@ -61,13 +61,13 @@ pub fn Map(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
 /// The map, which takes a while.
 #[component]
 fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
-    let asked = Asked::<Axes>::new(page, is_open);
-    let wanted = Memo::new(move |_| {
+    let asked = LinkedDetails::<Axes>::new(page, is_open);
+    let input = Memo::new(move |_| {
         let params = page.query.get().params;
         (params, asked.details.get().or_others(&params))
     });
     let work = Mapped::new(
-        Signal::derive(move || is_open.get().then(|| wanted.get())),
+        Signal::derive(move || is_open.get().then(|| input.get())),
         browser::is_visible("answers"),
     );
     let said = move |say: fn(&map::Map) -> String| {
@@ -84,7 +84,7 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
         }
     };
     let options = move || {
-        let (params, present) = wanted.get();
+        let (params, present) = input.get();
         let option = move |axes: Axes| {
             view! { <option value=axes.print() selected=axes == present>{axes_name(axes, &params)}</option> }
         };
@@ -95,7 +95,7 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
             <div>
                 {asked.complaint()}
                 <p>"The map varies two lengths of the run above. Its faults always begin at the same point, and another moment can be worse."</p>
-                {move || missing(&wanted.get().0).map(|why| view! { <p>{why}</p> })}
+                {move || missing(&input.get().0).map(|why| view! { <p>{why}</p> })}
                 <p class="row">
                     <label>
                         "Map of "
@@ -109,7 +109,7 @@ fn Opened(page: Page, is_open: Memo<bool>) -> impl IntoView {
                     <p class="small">{move || said(summary)} " " {move || said(basis)}</p>
                 </details>
             </div>
-            <Plot page work wanted />
+            <Plot page work input />
         </div>
     }
 }
@@ -119,7 +119,7 @@ const HINT: &str = "Press the map to see that run above, or move over it with th
 
 /// The picture, with the mark of the run above and a cursor.
 #[component]
-fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
+fn Plot(page: Page, work: Mapped, input: Memo<Input>) -> impl IntoView {
     let (place, width) = (NodeRef::<Div>::new(), RwSignal::new(0.0));
     measure(place, width);
     let theme = canvas::theme();
@@ -133,7 +133,7 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
         }
     });
     let draw = move |on: NodeRef<Canvas>, is_mark: bool| {
-        let (theme, (params, _)) = (theme.get(), wanted.get());
+        let (theme, (params, _)) = (theme.get(), input.get());
         chart.with(|chart| {
             if let (Some(canvas), Some(chart)) = (on.get(), chart) {
                 let shapes = if is_mark { &chart.mark(&params) } else { &chart.shapes };
@@ -163,7 +163,7 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
-        let (params, _) = wanted.get_untracked();
+        let (params, _) = input.get_untracked();
         let nearest = || untrack(|| on_map(work, |map| map.nearest(&params)));
         let now = cell.get_untracked().or_else(nearest);
         let key = event.key();
@@ -178,7 +178,7 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
         event.stop_propagation();
     };
     let corner = move || {
-        let cell = cell.get().filter(|_| !work.is_behind.get())?;
+        let cell = cell.get().filter(|_| !work.is_stale.get())?;
         let (x, y) = chart.with(|chart| chart.as_ref().map(|chart| chart.place_of(cell)))?;
         Some(format!("left: {x:.0}px; top: {y:.0}px"))
     };
@@ -188,7 +188,7 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
                 let says = class_meaning(headline);
                 view! { <li><i class=headline.word()></i>{says}</li> }
             };
-            map.headlines().map(entry).collect_view()
+            map.classes().map(entry).collect_view()
         };
         work.with(|work| work.map().map(entries))
     };
@@ -197,10 +197,10 @@ fn Plot(page: Page, work: Mapped, wanted: Memo<Wanted>) -> impl IntoView {
             <div
                 node_ref=place
                 class="map"
-                class:behind=move || work.is_behind.get()
+                class:behind=move || work.is_stale.get()
                 role="application"
                 aria-roledescription="map"
-                aria-label=move || axes_name(wanted.get().1, &wanted.get().0)
+                aria-label=move || axes_name(input.get().1, &input.get().0)
                 aria-describedby="map-says"
                 tabindex="0"
                 on:keydown=press

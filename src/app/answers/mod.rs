@@ -83,7 +83,7 @@ fn Question(
 
 /// The check that keeps data safe with the lock of a run, in the words of a button.
 fn remedy(params: &Params) -> (&'static str, Params) {
-    let fencing = Params { storage: Policy::Fencing, mark: true, ..*params };
+    let fencing = Params { storage: Policy::Fencing, fence_reads: true, ..*params };
     match params.has_tokens() && fencing.guarantee() == Guarantee::Always {
         true => ("Turn on fencing tokens, for reads too", fencing),
         false => ("Check versions", Params { storage: Policy::Conditional, ..*params }),

@@ -2,27 +2,27 @@
 
 use leptos::prelude::*;
 
-use super::asked::Asked;
+use super::asked::LinkedDetails;
 use super::every::Every;
 use super::{Question, Remedy};
-use crate::app::background::{Background, Bar, Stage, Task};
+use crate::app::background::{Background, Bar, Task, TaskState};
 use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::Page;
 use crate::explore::search::{
-    self, Answer, Badness, Bounds, Findings, Kinds, Scope, SearchSummary, SearchedFault, Table,
-    in_plain_words, runs,
+    self, Bounds, Findings, Kinds, Scope, SearchAnswer, SearchSummary, SearchTable, SearchedFault,
+    Violation, in_plain_words, runs,
 };
 use crate::link::{Inquiry, Query};
 use crate::sim::{Params, Setup};
 
 /// In which runs something is looked for, and how far.
-pub type Sought = (Setup, Bounds);
+pub type SearchInput = (Setup, Bounds);
 
 impl Task for search::Search {
-    type Wanted = Sought;
+    type Input = SearchInput;
 
-    fn begin((setup, bounds): &Sought) -> search::Search {
+    fn begin((setup, bounds): &SearchInput) -> search::Search {
         search::Search::new(setup, *bounds)
     }
 
@@ -30,23 +30,23 @@ impl Task for search::Search {
         self.advance(steps)
     }
 
-    fn part(&self) -> f64 {
+    fn progress(&self) -> f64 {
         self.progress().part
     }
 }
 
-impl Task for Table {
-    type Wanted = Sought;
+impl Task for SearchTable {
+    type Input = SearchInput;
 
-    fn begin((setup, bounds): &Sought) -> Table {
-        Table::new(setup, *bounds)
+    fn begin((setup, bounds): &SearchInput) -> SearchTable {
+        SearchTable::new(setup, *bounds)
     }
 
     fn advance(&mut self, steps: u64) -> bool {
         self.advance(steps)
     }
 
-    fn part(&self) -> f64 {
+    fn progress(&self) -> f64 {
         self.progress()
     }
 }
@@ -55,30 +55,30 @@ impl Task for Table {
 #[component]
 pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     // The search leaves the fault of the scenario out, so that its length makes no difference.
-    let sought = Memo::new(move |_| {
+    let search_input = Memo::new(move |_| {
         let setup = page.query.get().setup();
         (*Scope::new(&setup, Bounds::default()).base(), Bounds::default())
     });
     let usual = Background::<search::Search>::new(
-        Signal::derive(move || Some(sought.get())),
+        Signal::derive(move || Some(search_input.get())),
         browser::is_visible("answers"),
     );
     let found = Memo::new(move |_| {
-        let is_over = usual.stage.get() == Stage::Done;
+        let is_over = usual.stage.get() == TaskState::Done;
         usual.with_present(search::Search::findings).filter(|_| is_over)
     });
     let short = move || match found.get().map(|found| found.answer()) {
-        Some(Answer::Yes) => ("Yes".into(), true),
-        Some(Answer::No) => ("No".into(), false),
-        Some(Answer::NothingAdded) => ("Not searched".into(), false),
+        Some(SearchAnswer::Yes) => ("Yes".into(), true),
+        Some(SearchAnswer::No) => ("No".into(), false),
+        Some(SearchAnswer::NothingAdded) => ("Not searched".into(), false),
         None => ("…".into(), false),
     };
-    let says = move || found.get().map(|found| in_plain_words(&sought.get().0, &found));
+    let says = move || found.get().map(|found| in_plain_words(&search_input.get().0, &found));
     let is_open = Memo::new(move |_| open.get() == Some(Inquiry::Search));
     // Where nothing goes wrong, that is shown by the run above without its fault.
     let shown = Memo::new(move |_| {
         let params = found.get().and_then(|found| found.counterexample);
-        Query { params: params.unwrap_or(*sought.get().0.params()), ..Query::default() }
+        Query { params: params.unwrap_or(*search_input.get().0.params()), ..Query::default() }
     });
     view! {
         <Question
@@ -94,7 +94,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
                     <Else page is_open />
                     <details class="fine">
                         <summary>"The small print"</summary>
-                        <p class="small">{move || Bounds::default().in_words(&sought.get().0)}</p>
+                        <p class="small">{move || Bounds::default().in_words(&search_input.get().0)}</p>
                     </details>
                 </div>
                 <figure class="live"><Live run=shown /></figure>
@@ -106,25 +106,26 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
 /// Looks for something else, and as far as somebody wants.
 #[component]
 fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
-    let asked = Asked::<Bounds>::new(page, is_open);
+    let asked = LinkedDetails::<Bounds>::new(page, is_open);
     let bounds = RwSignal::new(asked.details.get_untracked());
-    let sought = RwSignal::new(None::<Sought>);
-    let work = Background::<search::Search>::new(sought.into(), is_open.into());
+    let search_input = RwSignal::new(None::<SearchInput>);
+    let work = Background::<search::Search>::new(search_input.into(), is_open.into());
     let is_asked = asked.details.get_untracked() != Bounds::default();
     let begin = move || {
-        sought.set(Some((untrack(|| page.query.get().setup()), bounds.get_untracked())));
-        work.go_on();
+        search_input.set(Some((untrack(|| page.query.get().setup()), bounds.get_untracked())));
+        work.resume();
     };
     // A link that says what is looked for has it looked for.
     Effect::new(move |_| {
-        let wanted = asked.details.get();
-        if wanted != Bounds::default() {
-            bounds.set(wanted);
+        let input = asked.details.get();
+        if input != Bounds::default() {
+            bounds.set(input);
             begin();
         }
     });
     let is_under_way = move || {
-        sought.get().is_some() && matches!(work.stage.get(), Stage::Begun | Stage::Under(_))
+        search_input.get().is_some()
+            && matches!(work.stage.get(), TaskState::Begun | TaskState::Running(_))
     };
     let press = move |_| match untrack(is_under_way) {
         true => work.stop(),
@@ -143,7 +144,7 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
                 <button class="btn" on:click=press>{move || if is_under_way() { "Stop" } else { "Search" }}</button>
                 <Show when=is_under_way><Bar stage=work.stage label="How much of it is searched" /></Show>
             </p>
-            <div role="status">{move || told(page, sought, work)}</div>
+            <div role="status">{move || told(page, search_input, work)}</div>
             <Every page bounds is_open />
         </details>
     }
@@ -153,21 +154,21 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
 #[component]
 fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
     let bad = move |word: String| {
-        if let Some(bad) = Badness::from_word(&word) {
-            bounds.update(|bounds| bounds.bad = bad);
+        if let Some(bad) = Violation::from_word(&word) {
+            bounds.update(|bounds| bounds.violation = bad);
         }
     };
     let most = move |text: String| {
         if let Ok(most) = text.parse() {
-            bounds.update(|bounds| bounds.most = most);
+            bounds.update(|bounds| bounds.max_faults = most);
         }
     };
-    let badness = Badness::ALL.iter().map(|&one| {
-        let is_chosen = move || bounds.get().bad == one;
+    let violations = Violation::ALL.iter().map(|&one| {
+        let is_chosen = move || bounds.get().violation == one;
         view! { <option value=one.word() selected=is_chosen>{one.in_words()}</option> }
     });
     let numbers = (0..=Bounds::MOST).map(|number| {
-        let is_chosen = move || bounds.get().most == number;
+        let is_chosen = move || bounds.get().max_faults == number;
         let words = match number {
             0 => "no fault".into(),
             1 => "1 fault".into(),
@@ -191,7 +192,7 @@ fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
         <p class="tale">
             "Can it happen that "
             <select aria-label="What to look for" on:change:target=move |event| bad(event.target().value())>
-                {badness.collect_view()}
+                {violations.collect_view()}
             </select>
             " with at most "
             <select aria-label="How many faults" on:change:target=move |event| most(event.target().value())>
@@ -209,16 +210,16 @@ fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
 /// What came of the search, and whether it is about what is set now.
 fn told(
     page: Page,
-    sought: RwSignal<Option<Sought>>,
+    search_input: RwSignal<Option<SearchInput>>,
     work: Background<search::Search>,
 ) -> Option<impl IntoView + use<>> {
-    let (stage, (setup, bounds)) = (work.stage.get(), sought.get()?);
+    let (stage, (setup, bounds)) = (work.stage.get(), search_input.get()?);
     let findings: Findings = match stage {
-        Stage::Begun | Stage::Under(_) => None,
-        Stage::Stopped | Stage::Done => untrack(|| work.with(search::Search::findings)),
+        TaskState::Begun | TaskState::Running(_) => None,
+        TaskState::Stopped | TaskState::Done => untrack(|| work.with(search::Search::findings)),
     }?;
     let told = SearchSummary::new(&setup, &bounds, &findings);
-    let stopped = (stage == Stage::Stopped)
+    let stopped = (stage == TaskState::Stopped)
         .then(|| format!("Stopped after {}. What is shown is not final. ", runs(findings.runs)));
     let link =
         told.bad.map(|bad| view! { " " <a href=["?", &bad.query].concat()>"Show this run"</a> });

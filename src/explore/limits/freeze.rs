@@ -106,7 +106,7 @@ impl Holder {
             return true;
         }
         let (mut world, mut monitor) = (world.clone(), LeaseMonitor::new(self.has_jitter));
-        world.strike(at, FaultKind::Pause { client: A, length }, &mut monitor);
+        world.inject(at, FaultKind::Pause { client: A, length }, &mut monitor);
         // The first answer after the freeze can be an old one. With the second, the holder has
         // recovered.
         while monitor.is_kept.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {}

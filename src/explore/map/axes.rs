@@ -57,7 +57,7 @@ impl Setting {
                 params
             }
             Setting::Lease | Setting::Pause | Setting::Work | Setting::Latency => {
-                let mut query = Query { params, ..Query::default() };
+                let mut query = Query::from(params);
                 (self.key().set)(&mut query, Value::Length(value));
                 query.params
             }
@@ -128,7 +128,7 @@ fn first_length(params: &Params) -> Option<(usize, Duration)> {
     let lengths = faults.iter().enumerate().map(|(place, fault)| match fault.kind {
         FaultKind::Pause { length, .. } => Some((place, length)),
         FaultKind::Delay { by: length, .. }
-        | FaultKind::Cut { length, .. }
+        | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
         | FaultKind::Split { length, .. } => length.map(|length| (place, length)),
         FaultKind::Crash { .. }
@@ -148,7 +148,7 @@ fn with_first_length(params: &Params, value: Duration) -> FaultList {
     match &mut faults[place].kind {
         FaultKind::Pause { length, .. } => *length = value,
         FaultKind::Delay { by: length, .. }
-        | FaultKind::Cut { length, .. }
+        | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
         | FaultKind::Split { length, .. } => *length = Some(value),
         FaultKind::Crash { .. }

@@ -6,7 +6,7 @@ use super::axes::{Axes, Range};
 use super::frame::Frame;
 use super::words::{title, value};
 use crate::show::{Ink, Look, Pen, Point, Shape, Text};
-use crate::sim::{Duration, Headline, Params};
+use crate::sim::{Duration, OutcomeClass, Params};
 
 /// The size of all words, in pixels.
 const SIZE: i32 = 13;
@@ -15,7 +15,7 @@ const STEP: f64 = 8.0;
 
 /// How runs end along a column of pixels, from the bottom. Each result has the row where it begins,
 /// and reaches up to the next one.
-type Column = Vec<(f64, Headline)>;
+type Column = Vec<(f64, OutcomeClass)>;
 
 /// The picture of a map.
 #[derive(Clone, Debug)]
@@ -80,13 +80,13 @@ impl Chart {
             let part = (f64::from(x) + 0.5) / (right - left);
             let found = map.column_at(first + Duration::from_micros((whole * part) as u64))?;
             let row = |from: Duration| self.place(Duration::ZERO, from).1.min(bottom);
-            Some(found.iter().map(|boundary| (row(boundary.from), boundary.headline)).collect())
+            Some(found.iter().map(|boundary| (row(boundary.from), boundary.class)).collect())
         };
         let columns: Vec<Column> = (0..(right - left) as u32).map_while(column).collect();
         let fills = self.fills(&columns);
-        let stripes = [(Headline::Corrupted, 1.0, 2.0), (Headline::AtRisk, -1.0, 1.0)];
-        let stripes = stripes.map(|(headline, slope, width)| {
-            self.stripes(&columns, headline, slope, Pen::new(inks(headline).1, width))
+        let stripes = [(OutcomeClass::Corrupted, 1.0, 2.0), (OutcomeClass::AtRisk, -1.0, 1.0)];
+        let stripes = stripes.map(|(class, slope, width)| {
+            self.stripes(&columns, class, slope, Pen::new(inks(class).1, width))
         });
         let edges = self.edges(&columns);
         self.shapes.extend(fills);
@@ -101,12 +101,12 @@ impl Chart {
         let mut x = left;
         for alike in columns.chunk_by(|one, other| one == other) {
             let right = x + alike.len() as f64;
-            for (place, &(bottom, headline)) in alike[0].iter().enumerate() {
+            for (place, &(bottom, class)) in alike[0].iter().enumerate() {
                 let top = alike[0].get(place + 1).map_or(top, |(row, _)| *row);
                 // They overlap a little, so that nothing shines through where pixels are not whole.
                 let corners =
                     vec![(x, top), (right + 0.3, top), (right + 0.3, bottom), (x, bottom)];
-                let look = Look::fill(inks(headline).0);
+                let look = Look::fill(inks(class).0);
                 shapes.extend((top < bottom).then_some(Shape::Area { corners, look }));
             }
             x = right;
@@ -116,13 +116,19 @@ impl Chart {
 
     /// The pattern for all areas with the `wanted` result: lines that go up to the right with a
     /// `slope` of 1, and down with one of -1.
-    fn stripes(&self, columns: &[Column], wanted: Headline, slope: f64, pen: Pen) -> Vec<Shape> {
+    fn stripes(
+        &self,
+        columns: &[Column],
+        wanted: OutcomeClass,
+        slope: f64,
+        pen: Pen,
+    ) -> Vec<Shape> {
         let (left, top, _, bottom) = self.area;
         let (width, height) = (columns.len() as f64, bottom - top);
         let is_in = |x: usize, y: f64| {
             let column = columns.get(x).filter(|_| (top..bottom).contains(&y));
             let zone = column.and_then(|column| column.iter().rev().find(|(row, _)| y < *row));
-            zone.is_some_and(|(_, headline)| *headline == wanted)
+            zone.is_some_and(|(_, class)| *class == wanted)
         };
         let mut shapes = Vec::new();
         let mut start = -height;
@@ -227,13 +233,13 @@ impl Chart {
 }
 
 /// The ground of a headline, and the ink of its pattern.
-fn inks(headline: Headline) -> (Ink, Ink) {
-    match headline {
-        Headline::Corrupted => (Ink::BadSoft, Ink::Bad),
-        Headline::AtRisk => (Ink::Paper, Ink::Line),
-        Headline::Stuck => (Ink::Line, Ink::Line),
-        Headline::Protected => (Ink::Hair, Ink::Line),
-        Headline::Safe => (Ink::Soft, Ink::Line),
+fn inks(class: OutcomeClass) -> (Ink, Ink) {
+    match class {
+        OutcomeClass::Corrupted => (Ink::BadSoft, Ink::Bad),
+        OutcomeClass::AtRisk => (Ink::Paper, Ink::Line),
+        OutcomeClass::Stuck => (Ink::Line, Ink::Line),
+        OutcomeClass::Protected => (Ink::Hair, Ink::Line),
+        OutcomeClass::Safe => (Ink::Soft, Ink::Line),
     }
 }
 

@@ -21,7 +21,7 @@ pub use sizing::Sizing;
 pub use sweep::Cross;
 pub use words::{axes_name, basis, cell_in_words, cross_in_words, missing, summary};
 
-use crate::sim::{Boundary, ClientId, Duration, Headline, Params};
+use crate::sim::{Boundary, ClientId, Duration, OutcomeClass, Params};
 use frame::Frame;
 use seam::{OpenSeam, Seam};
 use sweep::Sweep;
@@ -163,17 +163,17 @@ impl Map {
     }
 
     /// How the run ends with the values at two places; nothing, if it is not known yet.
-    pub fn headline(&self, across: usize, up: usize) -> Option<Headline> {
+    pub fn class(&self, across: usize, up: usize) -> Option<OutcomeClass> {
         let value = self.up.value(up);
         self.columns.get(across).map(|column| headline_at(column, value))
     }
 
     /// The ways in which runs end, as far as they are known.
-    pub fn headlines(&self) -> impl Iterator<Item = Headline> {
-        let occurs = |headline: &Headline| {
-            self.columns.iter().flatten().any(|boundary| boundary.headline == *headline)
+    pub fn classes(&self) -> impl Iterator<Item = OutcomeClass> {
+        let occurs = |class: &OutcomeClass| {
+            self.columns.iter().flatten().any(|boundary| boundary.class == *class)
         };
-        Headline::ALL.into_iter().rev().filter(occurs)
+        OutcomeClass::ALL.into_iter().rev().filter(occurs)
     }
 
     /// What is stored in the end with the values at two places; nothing, if it is not known yet.
@@ -189,9 +189,9 @@ impl Map {
 }
 
 /// How a run ends with a value, by the boundaries of its column.
-fn headline_at(column: &[Boundary], value: Duration) -> Headline {
+fn headline_at(column: &[Boundary], value: Duration) -> OutcomeClass {
     let below = column.iter().rev().find(|boundary| boundary.from <= value);
-    below.or(column.first()).map_or(Headline::Safe, |boundary| boundary.headline)
+    below.or(column.first()).map_or(OutcomeClass::Safe, |boundary| boundary.class)
 }
 
 #[cfg(test)]
@@ -212,7 +212,7 @@ mod tests {
     /// milliseconds.
     fn corrupted(map: &Map, lease: u64) -> u64 {
         let column = map.column_at(Duration::from_millis(lease)).expect("it is on the map");
-        let found = column.iter().find(|boundary| boundary.headline == Headline::Corrupted);
+        let found = column.iter().find(|boundary| boundary.class == OutcomeClass::Corrupted);
         found.expect("long pauses do harm").from.as_millis()
     }
 
@@ -250,7 +250,7 @@ mod tests {
             let (across, up) = (any(&map.across), any(&map.up));
             let column = map.column_at(across).expect("the map is finished");
             let run = Setup::new(map.params_at(across, up)).expect("possible");
-            wrong += u32::from(headline_at(&column, up) != Outcome::of(run).headline());
+            wrong += u32::from(headline_at(&column, up) != Outcome::of(run).class());
         }
         wrong
     }

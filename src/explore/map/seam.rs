@@ -2,7 +2,7 @@
 
 use super::axes::Range;
 use super::headline_at;
-use crate::sim::{Boundary, Duration, Headline};
+use crate::sim::{Boundary, Duration, OutcomeClass};
 
 /// A boundary that moves by more than this many half steps between two columns is looked at more
 /// closely: it may jump.
@@ -62,8 +62,8 @@ impl Seam {
         middle: Duration,
         up: &Range,
     ) -> (Seam, Vec<OpenSeam>) {
-        let ends = |column: &[Boundary]| -> Vec<Headline> {
-            column.iter().map(|boundary| boundary.headline).collect()
+        let ends = |column: &[Boundary]| -> Vec<OutcomeClass> {
+            column.iter().map(|boundary| boundary.class).collect()
         };
         if ends(left) != ends(right) {
             let at = widest_difference(left, right, up.last());
@@ -116,7 +116,7 @@ impl Seam {
                 Some(_) => right.from,
                 None => between(left.from, right.from, part, whole),
             };
-            Boundary { from, headline: left.headline }
+            Boundary { from, class: left.class }
         });
         joined.collect()
     }

@@ -42,7 +42,7 @@ impl Sweep {
             *steps -= 1;
             if let Some((world, judge)) = self.running.take() {
                 let outcome = judge.conclude(world.end());
-                self.search.record(outcome.headline());
+                self.search.record(outcome.class());
                 if self.range.value(self.stored.len()) == value {
                     self.stored.push(outcome.stored);
                 }

@@ -7,7 +7,7 @@ use crate::link::schema::PAUSE;
 use crate::show::words::{
     class_meaning, grouped, list, policy_name, rounded, scenario_name, service_name, stored_name,
 };
-use crate::sim::{Boundary, Duration, Headline, Params, Setup};
+use crate::sim::{Boundary, Duration, OutcomeClass, Params, Setup};
 
 /// What a setting of a run is called.
 fn name(setting: Setting, params: &Params) -> &'static str {
@@ -74,7 +74,7 @@ pub fn basis(map: &Map) -> String {
 /// The values at two places of a map, and how the run ends with them; empty, if it is not known
 /// yet.
 pub fn cell_in_words(map: &Map, cell: (usize, usize)) -> String {
-    let (Some(headline), Some(stored)) = (map.headline(cell.0, cell.1), map.stored(cell.0, cell.1))
+    let (Some(class), Some(stored)) = (map.class(cell.0, cell.1), map.stored(cell.0, cell.1))
     else {
         return String::new();
     };
@@ -87,7 +87,7 @@ pub fn cell_in_words(map: &Map, cell: (usize, usize)) -> String {
         [name(setting, &params), " ", &value(setting, length), &granted].concat()
     };
     let (across, up) = (said(map.axes.across), said(map.axes.up));
-    let ends = class_meaning(headline);
+    let ends = class_meaning(class);
     format!("{across}, {}: {ends}. Stored in the end: {}.", lower(&up), stored_name(stored))
 }
 
@@ -113,7 +113,7 @@ fn line_in_words(
     found: &[Boundary],
     range: &Range,
 ) -> String {
-    let ends = |boundary: &Boundary| class_meaning(boundary.headline);
+    let ends = |boundary: &Boundary| class_meaning(boundary.class);
     let (fixed_name, name) = (lower(name(fixed, params)), lower(name(along, params)));
     let at = value(fixed, fixed.of(params).unwrap_or_default());
     let with = format!("With {}{fixed_name} of {at}", article(&fixed_name));
@@ -143,14 +143,14 @@ pub fn summary(map: &Map) -> String {
     let runs = columns * rows;
     let cells = || (0..columns).flat_map(|column| (0..rows).map(move |row| (column, row)));
     // Some results occur only on a boundary, between the runs that are counted.
-    let occurring: Vec<Headline> = map.headlines().collect();
-    let part = |&headline: &Headline| {
-        let ends = |(column, row): &(usize, usize)| map.headline(*column, *row) == Some(headline);
+    let occurring: Vec<OutcomeClass> = map.classes().collect();
+    let part = |&class: &OutcomeClass| {
+        let ends = |(column, row): &(usize, usize)| map.class(*column, *row) == Some(class);
         let share = match &occurring[..] {
             [_] => "all".into(),
             _ => share(cells().filter(ends).count(), runs),
         };
-        format!("in {share} {}", class_meaning(headline))
+        format!("in {share} {}", class_meaning(class))
     };
     let parts: Vec<String> = occurring.iter().map(part).collect();
     let axis = |setting: Setting, from: Duration, to: Duration| {

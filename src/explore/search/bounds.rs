@@ -7,11 +7,11 @@ use crate::sim::{ClockSetting, Failover, LeaseClock, Outcome, Setup};
 
 choices! {
     /// What can go wrong in a run.
-    Badness {
+    Violation {
         /// Two clients believe at once that they hold the lock.
-        Overlap = "overlap",
+        BeliefOverlap = "overlap",
         /// Two clients may rely on the lock at once.
-        Double = "double",
+        LeaseOverlap = "double",
         /// The storage accepts a late write.
         Late = "late",
         /// A late write replaces the value of a later holder.
@@ -21,26 +21,26 @@ choices! {
     }
 }
 
-impl Badness {
+impl Violation {
     /// Whether it happened in a run.
     pub fn is_in(self, outcome: &Outcome) -> bool {
         match self {
-            Badness::Overlap => !outcome.overlap.is_zero(),
-            Badness::Double => !outcome.double.is_zero(),
-            Badness::Late => outcome.late_accepted > 0,
-            Badness::Overwritten => outcome.overwritten > 0,
-            Badness::LostUpdate => outcome.lost_updates > 0,
+            Violation::BeliefOverlap => !outcome.belief_overlap.is_zero(),
+            Violation::LeaseOverlap => !outcome.lease_overlap.is_zero(),
+            Violation::Late => outcome.late_accepted > 0,
+            Violation::Overwritten => outcome.overwritten > 0,
+            Violation::LostUpdate => outcome.lost_updates > 0,
         }
     }
 
     /// What is looked for, as in "a run in which …".
     pub fn in_words(self) -> &'static str {
         match self {
-            Badness::Overlap => "two clients think at once that they have the lock",
-            Badness::Double => "two clients may rely on the lock at once",
-            Badness::Late => "a late write is accepted",
-            Badness::Overwritten => "a late write replaces newer data",
-            Badness::LostUpdate => "data is lost",
+            Violation::BeliefOverlap => "two clients think at once that they have the lock",
+            Violation::LeaseOverlap => "two clients may rely on the lock at once",
+            Violation::Late => "a late write is accepted",
+            Violation::Overwritten => "a late write replaces newer data",
+            Violation::LostUpdate => "data is lost",
         }
     }
 }
@@ -55,7 +55,7 @@ choices! {
         /// A write takes longer on its way.
         Delay = "delay",
         /// A client and the lock service, or one of its servers, cannot talk.
-        Cut = "cut",
+        Partition = "cut",
         /// The clock of a lock server is set forward.
         Jump = "jump",
         /// A lock server dies and comes back without its memory.
@@ -78,7 +78,7 @@ impl SearchedFault {
             SearchedFault::Pause => "a freeze of a client",
             SearchedFault::Crash => "a crash of a client",
             SearchedFault::Delay => "a late write",
-            SearchedFault::Cut => "a lost connection to the lock service",
+            SearchedFault::Partition => "a lost connection to the lock service",
             SearchedFault::Jump => "a jump of a lock server’s clock",
             SearchedFault::Restart => "a lock server that forgets everything",
             SearchedFault::Failover => "a failover of the lock service",
@@ -159,7 +159,7 @@ impl Kinds {
     }
 }
 
-/// What a search looks for, and in which runs. It adds at most [`Bounds::most`] faults of some
+/// What a search looks for, and in which runs. It adds at most [`Bounds::max_faults`] faults of some
 /// kinds to those of the setup.
 ///
 /// - A fault can begin before any step of the run. Some faults of a client can also begin between
@@ -175,16 +175,16 @@ impl Kinds {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bounds {
     /// What is looked for.
-    pub bad: Badness,
+    pub violation: Violation,
     /// How many faults are added at the most, up to [`Bounds::MOST`].
-    pub most: u8,
+    pub max_faults: u8,
     /// Of which kinds.
     pub kinds: Kinds,
 }
 
 impl Default for Bounds {
     fn default() -> Bounds {
-        Bounds { bad: Badness::LostUpdate, most: 1, kinds: Kinds::USUAL }
+        Bounds { violation: Violation::LostUpdate, max_faults: 1, kinds: Kinds::USUAL }
     }
 }
 
@@ -202,10 +202,10 @@ impl Bounds {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
         if let Some(word) = parts.next() {
-            bounds.bad = Bounds::read_bad(word)?;
+            bounds.violation = Bounds::read_violation(word)?;
         }
         if let Some(number) = parts.next() {
-            bounds.most = Bounds::read_most(number)?;
+            bounds.max_faults = Bounds::read_max_faults(number)?;
         }
         if let Some(words) = parts.next() {
             bounds.kinds = Kinds::read(words, '.')?;
@@ -221,9 +221,9 @@ impl Bounds {
     /// # Errors
     ///
     /// Names it, and what is allowed.
-    pub fn read_bad(word: &str) -> Result<Badness, String> {
-        Badness::from_word(word).ok_or_else(|| {
-            format!("{word} is not possible: it takes one of {}.", Badness::WORDS.join(", "))
+    pub fn read_violation(word: &str) -> Result<Violation, String> {
+        Violation::from_word(word).ok_or_else(|| {
+            format!("{word} is not possible: it takes one of {}.", Violation::WORDS.join(", "))
         })
     }
 
@@ -232,7 +232,7 @@ impl Bounds {
     /// # Errors
     ///
     /// Names it, and what is allowed.
-    pub fn read_most(text: &str) -> Result<u8, String> {
+    pub fn read_max_faults(text: &str) -> Result<u8, String> {
         let number = text.parse().ok().filter(|number| *number <= Bounds::MOST);
         number.ok_or_else(|| {
             format!(
@@ -244,7 +244,7 @@ impl Bounds {
 
     /// Writes the bounds for a link.
     pub fn print(&self) -> String {
-        let mut text = format!("{}:{}", self.bad.word(), self.most);
+        let mut text = format!("{}:{}", self.violation.word(), self.max_faults);
         if self.kinds != Kinds::USUAL {
             let kinds: Vec<&str> = self.kinds.iter().map(SearchedFault::word).collect();
             let kinds = if kinds.is_empty() { NO_KIND.into() } else { kinds.join(".") };
@@ -280,14 +280,14 @@ fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
         SearchedFault::Pause
         | SearchedFault::Crash
         | SearchedFault::Delay
-        | SearchedFault::Cut
+        | SearchedFault::Partition
         | SearchedFault::Lose => true,
         SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
         // Most clients never look at their clock.
         SearchedFault::Back => {
             let looks = setup.clients().map(|client| setup.job(client));
             (is_slewed || profile.client_clock == LeaseClock::Wall)
-                && looks.into_iter().any(|job| job.check || job.obey)
+                && looks.into_iter().any(|job| job.check || job.abort_on_lease_loss)
         }
         SearchedFault::Restart => profile.forgets,
         SearchedFault::Failover | SearchedFault::Split => match profile.failover {

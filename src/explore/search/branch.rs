@@ -1,16 +1,16 @@
 //! One way through the search: a running world, and the faults that were started in it.
 
-use super::begun::{Begun, Size, extent, is_same_place};
-use super::bounds::{Badness, Bounds};
-use super::watch::{Clients, Verdict, Watch};
+use super::bounds::{Bounds, Violation};
+use super::injected::{InjectedFault, Size, extent, is_same_place};
+use super::monitor::{Clients, Monitor, Status};
 use crate::sim::{
-    Anchor, Attempt, ClientId, Duration, Fault, FaultKind, Node, RunEnd, ServerId, Setup, Start,
-    Time, Way, World, limits,
+    Anchor, Attempt, ClientId, Duration, Fault, FaultKind, Node, Route, RunEnd, ServerId, Setup,
+    Start, Time, World, limits,
 };
 
 /// A place in a run at which faults can begin and end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Place {
+pub enum InjectionPoint {
     /// Before the next event, which happens at this time.
     Step(Time),
     /// Between a client's decision to write and its write. Nothing can end there. A link can name
@@ -43,7 +43,7 @@ impl Beginning {
 
 /// To whom something may have happened between two places.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Since {
+struct Activity {
     clients: Clients,
     service: bool,
     storage: bool,
@@ -89,7 +89,7 @@ impl Servers {
 /// The server to which a fault happens, if it is one of several.
 fn server_of(kind: FaultKind) -> Option<ServerId> {
     match kind {
-        FaultKind::Cut { server, .. } => server,
+        FaultKind::Partition { server, .. } => server,
         FaultKind::Delay { way, .. } => way.server(),
         FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => Some(server),
         FaultKind::Pause { .. }
@@ -108,28 +108,28 @@ fn is_server(node: Node) -> bool {
 #[derive(Clone, Debug)]
 pub struct Branch {
     world: World,
-    watch: Watch,
+    monitor: Monitor,
     /// The last attempt in which each client has come to its write.
     at_write: [Option<Attempt>; ClientId::MOST],
-    faults: [Option<Begun>; Bounds::MOST as usize],
+    faults: [Option<InjectedFault>; Bounds::MOST as usize],
     /// The servers that are alike.
     alike: Servers,
     /// What may have happened since the place before.
-    since: Since,
+    since: Activity,
     /// How many schedules it stands for.
     pub weight: u64,
 }
 
 impl Branch {
     /// A run that begins.
-    pub fn new(setup: Setup, bad: Badness) -> Branch {
+    pub fn new(setup: Setup, bad: Violation) -> Branch {
         Branch {
             world: World::new(setup),
-            watch: Watch::new(bad, setup.params()),
+            monitor: Monitor::new(bad, setup.params()),
             at_write: [None; ClientId::MOST],
             faults: [None; Bounds::MOST as usize],
             alike: Servers::alike(&setup),
-            since: Since { clients: Clients::ALL, service: true, storage: true },
+            since: Activity { clients: Clients::ALL, service: true, storage: true },
             weight: 1,
         }
     }
@@ -147,7 +147,7 @@ impl Branch {
 
     /// Whether all of them are settled.
     pub fn is_settled(&self) -> bool {
-        !self.faults.iter().flatten().any(Begun::is_open)
+        !self.faults.iter().flatten().any(InjectedFault::is_open)
     }
 
     /// Whether so many have begun, and all of them are settled: nothing is left to choose.
@@ -175,48 +175,48 @@ impl Branch {
 
     /// The faults as a link lists them.
     pub fn faults(&self) -> impl Iterator<Item = Fault> {
-        self.faults.iter().flatten().map(Begun::fault)
+        self.faults.iter().flatten().map(InjectedFault::fault)
     }
 
     /// What is known of the run.
-    pub fn verdict(&self) -> Verdict {
-        self.watch.verdict()
+    pub fn status(&self) -> Status {
+        self.monitor.status()
     }
 
     /// Lets the next thing happen; false if the run is over.
     pub fn step(&mut self) -> bool {
-        self.world.step(&mut self.watch)
+        self.world.step(&mut self.monitor)
     }
 
     /// The verdict on the run, which is over.
-    pub fn last_verdict(&self, bad: Badness) -> Verdict {
+    pub fn final_status(&self, bad: Violation) -> Status {
         let end = RunEnd { at: self.world.now(), ..RunEnd::default() };
-        let outcome = self.watch.judge().clone().conclude(end);
-        if bad.is_in(&outcome) { Verdict::Bad } else { Verdict::Good }
+        let outcome = self.monitor.judge().clone().conclude(end);
+        if bad.is_in(&outcome) { Status::Bad } else { Status::Good }
     }
 
     /// The place at which the run stands, if faults can begin or end there.
-    pub fn place(&mut self) -> Option<Place> {
+    pub fn place(&mut self) -> Option<InjectionPoint> {
         let writer = self
             .world
             .about_to_write()
             .find(|(id, attempt)| self.at_write[id.index()] != Some(*attempt));
         if let Some((client, attempt)) = writer {
             self.at_write[client.index()] = Some(attempt);
-            return Some(Place::Write(client, attempt));
+            return Some(InjectionPoint::Write(client, attempt));
         }
-        self.world.next_at().filter(|at| *at > self.world.now()).map(Place::Step)
+        self.world.next_at().filter(|at| *at > self.world.now()).map(InjectionPoint::Step)
     }
 
     /// The place before the first step.
-    pub fn first_place(&self) -> Place {
-        Place::Step(self.world.next_at().unwrap_or_default())
+    pub fn first_place(&self) -> InjectionPoint {
+        InjectionPoint::Step(self.world.next_at().unwrap_or_default())
     }
 
     /// Notes what may happen between this place and the next one.
-    pub fn pass(&mut self, here: Place) {
-        if let Place::Step(_) = here {
-            self.since = Since {
+    pub fn pass(&mut self, here: InjectionPoint) {
+        if let InjectionPoint::Step(_) = here {
+            self.since = Activity {
                 clients: self.clients_concerned(),
                 service: self.world.may_concern(is_server),
                 storage: self.world.may_concern(|node| node == Node::Storage),
@@ -245,30 +245,30 @@ impl Branch {
     }
 
     /// Whether a fault of this kind is to begin here.
-    pub fn beginning(&self, kind: FaultKind, here: Place) -> Beginning {
+    pub fn beginning(&self, kind: FaultKind, here: InjectionPoint) -> Beginning {
         let at = match here {
-            Place::Step(at) => at,
-            Place::Write(..) => self.world.now(),
+            InjectionPoint::Step(at) => at,
+            InjectionPoint::Write(..) => self.world.now(),
         };
-        let goes_on = |begun: &Begun| is_same_place(begun.kind, kind) && begun.goes_on(at);
+        let goes_on = |begun: &InjectedFault| is_same_place(begun.kind, kind) && begun.goes_on(at);
         if at > limits::LATEST || self.faults.iter().flatten().any(goes_on) {
             return Beginning::Impossible;
         }
         match here {
-            Place::Step(_) => self.beginning_before_a_step(kind),
-            Place::Write(writer, attempt) => match kind {
+            InjectionPoint::Step(_) => self.beginning_before_a_step(kind),
+            InjectionPoint::Write(writer, attempt) => match kind {
                 FaultKind::Pause { client, .. } | FaultKind::Crash { client }
                     if client == writer && attempt == Attempt::FIRST =>
                 {
                     Beginning::Possible
                 }
-                FaultKind::Delay { client, way: Way::ToStorage, .. } if client == writer => {
+                FaultKind::Delay { client, way: Route::ToStorage, .. } if client == writer => {
                     Beginning::Possible
                 }
                 FaultKind::Pause { .. }
                 | FaultKind::Crash { .. }
                 | FaultKind::Delay { .. }
-                | FaultKind::Cut { .. }
+                | FaultKind::Partition { .. }
                 | FaultKind::Jump { .. }
                 | FaultKind::SetClock { .. }
                 | FaultKind::ServerCrash { .. }
@@ -296,11 +296,11 @@ impl Branch {
                 Beginning::earlier_unless(self.since.clients.contains(client))
             }
             // If nothing is sent, the time of the cut makes no difference.
-            FaultKind::Cut { client, length: Some(_), .. } => {
+            FaultKind::Partition { client, length: Some(_), .. } => {
                 let is_end = |node| is_server(node) || node == Node::Client(client);
                 Beginning::later_unless(self.world.may_concern(is_end))
             }
-            FaultKind::Cut { client, length: None, .. } => {
+            FaultKind::Partition { client, length: None, .. } => {
                 let since = self.since;
                 Beginning::earlier_unless(since.service || since.clients.contains(client))
             }
@@ -313,10 +313,10 @@ impl Branch {
                 let sends = |sender: Node| self.world.may_concern(|node| node == sender);
                 // As long as no message is sent, it makes no difference when the loss begins.
                 match way {
-                    Way::ToStorage => Beginning::Impossible,
-                    Way::FromStorage => Beginning::later_unless(sends(Node::Storage)),
-                    Way::ToService(_) => Beginning::later_unless(sends(Node::Client(client))),
-                    Way::FromService(_) => {
+                    Route::ToStorage => Beginning::Impossible,
+                    Route::FromStorage => Beginning::later_unless(sends(Node::Storage)),
+                    Route::ToService(_) => Beginning::later_unless(sends(Node::Client(client))),
+                    Route::FromService(_) => {
                         Beginning::later_unless(self.world.may_concern(is_server))
                     }
                 }
@@ -334,18 +334,18 @@ impl Branch {
     }
 
     /// Lets a fault begin here.
-    pub fn begin(&mut self, kind: FaultKind, here: Place) {
+    pub fn begin(&mut self, kind: FaultKind, here: InjectionPoint) {
         let (at, start) = match here {
-            Place::Step(at) => (at, Start::At(at)),
-            Place::Write(_, attempt) if attempt != Attempt::FIRST => {
+            InjectionPoint::Step(at) => (at, Start::At(at)),
+            InjectionPoint::Write(_, attempt) if attempt != Attempt::FIRST => {
                 (self.world.now(), Start::At(self.world.now()))
             }
-            Place::Write(client, _) => {
+            InjectionPoint::Write(client, _) => {
                 let (anchor, offset) = (Anchor::Write, Duration::ZERO);
                 (self.world.now(), Start::After { client, anchor, offset })
             }
         };
-        self.world.strike(at, kind, &mut self.watch);
+        self.world.inject(at, kind, &mut self.monitor);
         let length = (!kind.has_variable_length()).then(|| {
             let end = self.world.end_of(at, kind).unwrap_or(at);
             self.world.settle(at, kind, end)
@@ -355,7 +355,7 @@ impl Branch {
             self.alike.remove(server);
         }
         if let Some(slot) = self.faults.iter_mut().find(|slot| slot.is_none()) {
-            *slot = Some(Begun { at, start, kind, length });
+            *slot = Some(InjectedFault { at, start, kind, length });
         }
     }
 
@@ -366,7 +366,7 @@ impl Branch {
             FaultKind::Pause { client, .. } => self.world.has_held_back(client),
             FaultKind::Crash { .. }
             | FaultKind::Delay { .. }
-            | FaultKind::Cut { .. }
+            | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }
@@ -388,14 +388,15 @@ impl Branch {
     pub fn end(&mut self, number: usize, to: Time) {
         if let Some(begun) = self.open(number) {
             let length = self.world.settle(begun.at, begun.kind, to);
-            self.faults[number] = Some(Begun { length: Some(length), ..begun });
+            self.faults[number] = Some(InjectedFault { length: Some(length), ..begun });
         }
     }
 
     /// Settles the faults that have lasted at a time for as long as they can.
     pub fn end_longest(&mut self, now: Time) {
         for number in 0..self.faults.len() {
-            let is_over = |begun: Begun| self.world.end_of(begun.at, begun.kind) == Some(now);
+            let is_over =
+                |begun: InjectedFault| self.world.end_of(begun.at, begun.kind) == Some(now);
             if self.open(number).is_some_and(is_over) {
                 self.end(number, now);
             }
@@ -417,13 +418,13 @@ impl Branch {
                 (Some(next), Some(_)) if self.can_end(number, next) => self.end(number, next),
                 _ => {
                     let length = Some(begun.kind.length());
-                    self.faults[number] = Some(Begun { length, ..begun });
+                    self.faults[number] = Some(InjectedFault { length, ..begun });
                 }
             }
         }
     }
 
-    fn open(&self, number: usize) -> Option<Begun> {
-        self.faults.get(number).copied().flatten().filter(Begun::is_open)
+    fn open(&self, number: usize) -> Option<InjectedFault> {
+        self.faults.get(number).copied().flatten().filter(InjectedFault::is_open)
     }
 }

@@ -1,10 +1,10 @@
 //! Tries every combination of faults, the fewest first.
 
-use super::begun::Size;
 use super::bounds::Bounds;
-use super::branch::{Beginning, Branch, Place};
+use super::branch::{Beginning, Branch, InjectionPoint};
+use super::injected::Size;
+use super::monitor::Status;
 use super::scope::Scope;
-use super::watch::Verdict;
 use crate::link::Query;
 use crate::sim::{FaultKind, FaultList, Params, Setup, Time};
 
@@ -29,7 +29,7 @@ pub struct Findings {
 
 /// What a search says when it is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Answer {
+pub enum SearchAnswer {
     /// There is a run that goes wrong.
     Yes,
     /// There is none among those that were tried.
@@ -38,37 +38,37 @@ pub enum Answer {
     NothingAdded,
 }
 
-impl Answer {
+impl SearchAnswer {
     /// The answer in a word, or a few.
     pub fn in_words(self) -> &'static str {
         match self {
-            Answer::Yes => "Yes",
-            Answer::No => "No",
-            Answer::NothingAdded => "Nothing is added",
+            SearchAnswer::Yes => "Yes",
+            SearchAnswer::No => "No",
+            SearchAnswer::NothingAdded => "Nothing is added",
         }
     }
 }
 
 impl Findings {
     /// The answer of a search that is over.
-    pub fn answer(&self) -> Answer {
+    pub fn answer(&self) -> SearchAnswer {
         match (self.counterexample, self.runs) {
-            (Some(_), _) => Answer::Yes,
+            (Some(_), _) => SearchAnswer::Yes,
             // The only run was the one without added faults.
-            (None, 0..=1) if self.asked > 0 => Answer::NothingAdded,
-            (None, _) => Answer::No,
+            (None, 0..=1) if self.asked > 0 => SearchAnswer::NothingAdded,
+            (None, _) => SearchAnswer::No,
         }
     }
 
     /// The query of the run that goes wrong.
     pub fn query(&self) -> Option<String> {
-        self.counterexample.map(|params| Query { params, ..Query::default() }.print())
+        self.counterexample.map(|params| Query::from(params).print())
     }
 }
 
 /// How far a search has come.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Progress {
+pub struct SearchProgress {
     /// How many added faults the schedules have that it tries now.
     pub faults: u8,
     /// Which part of these it has tried, from 0 to 1.
@@ -79,10 +79,10 @@ pub struct Progress {
 
 /// A run from which others branch off.
 #[derive(Debug)]
-struct Frame {
+struct StackFrame {
     /// The run as it stands at a place, or, if there is none, between two of them.
     branch: Branch,
-    here: Option<Place>,
+    here: Option<InjectionPoint>,
     /// Which of the ways to go on from here comes next: first the faults that can begin, then those
     /// that can end, and the last is to go on without.
     cursor: usize,
@@ -93,12 +93,12 @@ struct Frame {
     waiting: Vec<u64>,
 }
 
-impl Frame {
+impl StackFrame {
     /// Another run that goes on from the same place. It needs `waiting` only if it has fewer than
     /// `most` faults.
-    fn fork(&self, most: usize) -> Frame {
+    fn fork(&self, most: usize) -> StackFrame {
         let can_begin = self.branch.begun() < most;
-        Frame {
+        StackFrame {
             branch: self.branch.clone(),
             here: self.here,
             cursor: self.cursor,
@@ -119,7 +119,7 @@ pub struct Search {
     /// How many added faults the schedules have that it tries now.
     level: usize,
     /// From the run without faults to the one that is being tried.
-    stack: Vec<Frame>,
+    stack: Vec<StackFrame>,
     /// How many places the run without faults has.
     places: u64,
     runs: u64,
@@ -136,7 +136,7 @@ impl Search {
         let scope = Scope::new(setup, bounds);
         let mut search = Search {
             scope,
-            asked: bounds.most,
+            asked: bounds.max_faults,
             kinds: scope.faults(),
             level: 0,
             stack: Vec::new(),
@@ -173,7 +173,7 @@ impl Search {
     }
 
     /// How far it has come.
-    pub fn progress(&self) -> Progress {
+    pub fn progress(&self) -> SearchProgress {
         let part = match self.stack.first() {
             Some(trunk) if self.level > 0 => {
                 let ways = (self.kinds.len() + 1) as f64;
@@ -183,7 +183,7 @@ impl Search {
             _ => 0.0,
         };
         let part = if self.is_over { 1.0 } else { part };
-        Progress { faults: self.level as u8, part, runs: self.runs }
+        SearchProgress { faults: self.level as u8, part, runs: self.runs }
     }
 
     /// What has come of it so far.
@@ -193,10 +193,10 @@ impl Search {
     }
 
     fn start(&mut self) {
-        let branch = Branch::new(*self.scope.base(), self.bounds().bad);
+        let branch = Branch::new(*self.scope.base(), self.bounds().violation);
         let here = Some(branch.first_place());
         let waiting = vec![0; self.kinds.len()];
-        self.stack.push(Frame { branch, here, cursor: 0, passed: 0, waiting });
+        self.stack.push(StackFrame { branch, here, cursor: 0, passed: 0, waiting });
     }
 
     /// Takes a step of the run that is being tried, or another way on from it.
@@ -213,14 +213,14 @@ impl Search {
         frame.cursor += 1;
         match (self.kinds.get(way).copied(), here) {
             (Some(kind), _) => self.try_to_begin(kind, here),
-            (None, Place::Step(at)) if way - self.kinds.len() < self.level => {
+            (None, InjectionPoint::Step(at)) if way - self.kinds.len() < self.level => {
                 self.try_to_end(way - self.kinds.len(), at);
             }
             (None, _) => self.go_on(here),
         }
     }
 
-    fn try_to_begin(&mut self, kind: FaultKind, here: Place) {
+    fn try_to_begin(&mut self, kind: FaultKind, here: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
@@ -264,11 +264,11 @@ impl Search {
 
     /// Goes on from a place where nothing else begins or ends. Only faults that have lasted as long
     /// as they can end here.
-    fn go_on(&mut self, here: Place) {
+    fn go_on(&mut self, here: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
-        if let Place::Step(at) = here {
+        if let InjectionPoint::Step(at) = here {
             frame.branch.end_longest(at);
         }
         if frame.branch.begun() < self.level {
@@ -280,7 +280,7 @@ impl Search {
     }
 
     /// Tries a run. One that has all its faults and knows when they end goes on in one way only.
-    fn enter(&mut self, mut frame: Frame) {
+    fn enter(&mut self, mut frame: StackFrame) {
         self.copies += 1;
         let branch = &frame.branch;
         if self.is_too_long(branch) {
@@ -311,27 +311,27 @@ impl Search {
         };
         let goes_on = frame.branch.step();
         self.states += 1;
-        let verdict = match frame.branch.verdict() {
-            Verdict::Open if !goes_on => frame.branch.last_verdict(self.scope.bounds().bad),
-            verdict => verdict,
+        let status = match frame.branch.status() {
+            Status::Open if !goes_on => frame.branch.final_status(self.scope.bounds().violation),
+            status => status,
         };
-        match verdict {
-            Verdict::Open => {
+        match status {
+            Status::Open => {
                 // The run without faults stops at all its places too, to count them.
                 if self.level == 0 || !frame.branch.is_complete(self.level) {
                     frame.here = frame.branch.place();
                 }
             }
-            Verdict::Good | Verdict::Bad => {
+            Status::Good | Status::Bad => {
                 if let Some(frame) = self.stack.pop() {
-                    self.leave(frame, verdict);
+                    self.leave(frame, status);
                 }
             }
         }
     }
 
     /// Counts a run that is decided.
-    fn leave(&mut self, mut frame: Frame, verdict: Verdict) {
+    fn leave(&mut self, mut frame: StackFrame, status: Status) {
         let missing = self.level - frame.branch.begun();
         if missing == 1 {
             // The faults that waited for a later place have had no effect.
@@ -339,7 +339,7 @@ impl Search {
         }
         if missing == 0 {
             self.runs += frame.branch.weight;
-            if verdict == Verdict::Bad {
+            if status == Status::Bad {
                 frame.branch.settle();
                 self.take(&frame.branch);
             }
@@ -362,7 +362,7 @@ impl Search {
     }
 
     fn next_level(&mut self) {
-        if self.best.is_some() || self.level == usize::from(self.bounds().most) {
+        if self.best.is_some() || self.level == usize::from(self.bounds().max_faults) {
             self.is_over = true;
         } else {
             self.level += 1;

@@ -22,17 +22,17 @@
 //! [`World`](crate::sim::World) wherever a fault can begin or end, so what several runs have in
 //! common is run once. It goes depth first, so with n faults it keeps at most 2n + 1 worlds.
 
-mod begun;
 mod bounds;
 mod branch;
 mod explore;
+mod injected;
+mod monitor;
 mod scope;
 mod summary;
 mod table;
-mod watch;
 
-pub use bounds::{Badness, Bounds, Kinds, SearchedFault};
-pub use explore::{Answer, Findings, Progress, Search};
+pub use bounds::{Bounds, Kinds, SearchedFault, Violation};
+pub use explore::{Findings, Search, SearchAnswer, SearchProgress};
 pub use scope::{Scope, base};
-pub use summary::{Bad, SearchSummary, in_plain_words, in_short, runs};
-pub use table::{Cell, Table};
+pub use summary::{Counterexample, SearchSummary, in_plain_words, in_short, runs};
+pub use table::{Cell, SearchTable};

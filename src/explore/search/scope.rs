@@ -2,8 +2,8 @@
 
 use super::bounds::{Bounds, Kinds, SearchedFault};
 use crate::sim::{
-    ClientId, Direction, Duration, FaultKind, FaultList, Params, Restart, Scenario, ServerId,
-    Setup, Way, limits,
+    ClientId, Direction, Duration, FaultKind, FaultList, Params, Restart, Route, Scenario,
+    ServerId, Setup, limits,
 };
 
 /// The run that a search adds faults to. It keeps the faults of a custom run, but not those of any
@@ -27,9 +27,9 @@ impl Scope {
     /// Fits bounds to the runs of a setup.
     pub fn new(setup: &Setup, bounds: Bounds) -> Scope {
         let base = base(setup);
-        let most = bounds.most.min(room(&base));
+        let most = bounds.max_faults.min(room(&base));
         let kinds = bounds.kinds.both(Kinds::possible(&base));
-        Scope { setup: *setup, base, bounds: Bounds { most, kinds, ..bounds } }
+        Scope { setup: *setup, base, bounds: Bounds { max_faults: most, kinds, ..bounds } }
     }
 
     /// The run that faults are added to.
@@ -52,7 +52,7 @@ impl Scope {
     pub fn why_nothing(&self) -> Option<&'static str> {
         if room(&self.base) == 0 {
             Some("the run has as many faults as it can have")
-        } else if self.bounds.most > 0 && self.bounds.kinds == Kinds::NONE {
+        } else if self.bounds.max_faults > 0 && self.bounds.kinds == Kinds::NONE {
             Some("no kind of fault is chosen that this service can have")
         } else {
             None
@@ -116,17 +116,17 @@ impl Scope {
             }
             SearchedFault::Crash => clients().map(|client| FaultKind::Crash { client }).collect(),
             SearchedFault::Delay => {
-                let (way, by) = (Way::ToStorage, Some(longest));
+                let (way, by) = (Route::ToStorage, Some(longest));
                 clients().map(|client| FaultKind::Delay { client, way, by }).collect()
             }
-            SearchedFault::Cut => {
+            SearchedFault::Partition => {
                 // Where there is one server, it is the service.
                 let several = self.base.servers() > 1;
                 let ends = || std::iter::once(None).chain(servers().filter(|_| several).map(Some));
                 let cuts = |client: ClientId| {
                     ends().flat_map(move |server| {
                         let lengths = [Some(longest), None];
-                        lengths.map(|length| FaultKind::Cut { client, server, length })
+                        lengths.map(|length| FaultKind::Partition { client, server, length })
                     })
                 };
                 clients().flat_map(cuts).collect()
@@ -156,8 +156,8 @@ impl Scope {
                 let ends = || std::iter::once(None).chain(servers().filter(|_| several).map(Some));
                 let ways = || {
                     let service =
-                        ends().flat_map(|end| [Way::ToService(end), Way::FromService(end)]);
-                    [Way::ToStorage, Way::FromStorage].into_iter().chain(service)
+                        ends().flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
+                    [Route::ToStorage, Route::FromStorage].into_iter().chain(service)
                 };
                 let losses = |client: ClientId| {
                     ways().map(move |way| FaultKind::Delay { client, way, by: None })
@@ -176,7 +176,7 @@ impl Scope {
         if let Some(why) = self.why_nothing() {
             return format!("No fault is added to {run}: {why}.");
         }
-        let Bounds { most, kinds, .. } = self.bounds;
+        let Bounds { max_faults: most, kinds, .. } = self.bounds;
         let number = match most {
             0 => "",
             1 => "one fault is",
@@ -221,7 +221,7 @@ impl Scope {
                 "A late write arrives at any later step, at most {longest} seconds late; no other \
                  message is late."
             )),
-            SearchedFault::Cut => Some(format!(
+            SearchedFault::Partition => Some(format!(
                 "A lost connection is back at any later step, after {longest} seconds at the latest, or \
                  never."
             )),

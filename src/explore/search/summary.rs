@@ -1,29 +1,29 @@
 //! The result of a search in words.
 
 use super::bounds::Bounds;
-use super::explore::{Answer, Findings};
+use super::explore::{Findings, SearchAnswer};
 use super::scope::{Scope, base};
 use crate::show::words::{
-    actor_name, clock, fault_name, grouped, policy_name, rounded, service_name, way_name,
+    actor_name, clock, fault_name, grouped, policy_name, rounded, route_name, service_name,
 };
 use crate::sim::{
-    Anchor, Fault, FaultKind, Headline, Node, Outcome, Params, ServerId, Setup, Start, Way,
+    Anchor, Fault, FaultKind, Node, Outcome, OutcomeClass, Params, Route, ServerId, Setup, Start,
 };
 
 /// A run that goes wrong.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Bad {
+pub struct Counterexample {
     /// Its query.
     pub query: String,
     /// How it ends. Not everything that a search can look for loses data.
-    pub headline: Headline,
+    pub class: OutcomeClass,
 }
 
-impl Bad {
+impl Counterexample {
     /// What a search has found, if it has.
-    fn of(findings: &Findings) -> Option<Bad> {
+    fn of(findings: &Findings) -> Option<Counterexample> {
         let setup = Setup::new(findings.counterexample?).ok()?;
-        Some(Bad { query: findings.query()?, headline: Outcome::of(setup).headline() })
+        Some(Counterexample { query: findings.query()?, class: Outcome::of(setup).class() })
     }
 }
 
@@ -34,14 +34,14 @@ pub struct SearchSummary {
     /// matter most.
     pub asked: String,
     /// The answer.
-    pub answer: Answer,
+    pub answer: SearchAnswer,
     /// What goes wrong and how, or how many runs there are in which it does not, or why nothing was
     /// searched.
     pub words: String,
     /// The bounds of the search, if no run goes wrong; empty with any other answer.
     pub bounds: String,
     /// The run that goes wrong.
-    pub bad: Option<Bad>,
+    pub bad: Option<Counterexample>,
 }
 
 impl SearchSummary {
@@ -50,23 +50,25 @@ impl SearchSummary {
         let scope = Scope::new(setup, *bounds);
         let base = scope.base();
         let answer = findings.answer();
-        let bad = bounds.bad.in_words();
+        let bad = bounds.violation.in_words();
         let added: Vec<String> =
             added(base, findings).map(|fault| fault_told(fault, base)).collect();
         let words = match answer {
-            Answer::Yes if !added.is_empty() => format!("{}. Then {bad}.", added.join("; ")),
-            Answer::Yes if scope.leaves_faults_out() => {
+            SearchAnswer::Yes if !added.is_empty() => format!("{}. Then {bad}.", added.join("; ")),
+            SearchAnswer::Yes if scope.leaves_faults_out() => {
                 format!("without another fault, even without those of its scenario, {bad}.")
             }
-            Answer::Yes => format!("as it is, without another fault, {bad}."),
-            Answer::No if findings.asked == 0 && scope.leaves_faults_out() => {
+            SearchAnswer::Yes => format!("as it is, without another fault, {bad}."),
+            SearchAnswer::No if findings.asked == 0 && scope.leaves_faults_out() => {
                 format!("without the faults of its scenario it does not happen that {bad}.")
             }
-            Answer::No if findings.asked == 0 => {
+            SearchAnswer::No if findings.asked == 0 => {
                 format!("as it is, without another fault, it does not happen that {bad}.")
             }
-            Answer::No => format!("in none of {} does it happen that {bad}.", runs(findings.runs)),
-            Answer::NothingAdded => {
+            SearchAnswer::No => {
+                format!("in none of {} does it happen that {bad}.", runs(findings.runs))
+            }
+            SearchAnswer::NothingAdded => {
                 let why = scope.why_nothing();
                 let why = why.unwrap_or("no fault that is chosen can come in this run");
                 format!("nothing was searched: {why}.")
@@ -78,27 +80,27 @@ impl SearchSummary {
             words,
             // If something was found, the bounds do not matter.
             bounds: match answer {
-                Answer::No => scope.in_words(),
-                Answer::Yes | Answer::NothingAdded => String::new(),
+                SearchAnswer::No => scope.in_words(),
+                SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
-            bad: Bad::of(findings),
+            bad: Counterexample::of(findings),
         }
     }
 }
 
 /// The smallest run that goes wrong, in a few words, and its query. If there is none, how many runs
 /// were tried.
-pub fn in_short(setup: &Setup, findings: &Findings) -> (String, Option<Bad>) {
+pub fn in_short(setup: &Setup, findings: &Findings) -> (String, Option<Counterexample>) {
     let base = base(setup);
     let added = added(&base, findings).map(|fault| fault_name(&fault.kind, &base));
     let added: Vec<String> = added.collect();
     let words = match findings.answer() {
-        Answer::Yes if added.is_empty() => "as it is".into(),
-        Answer::Yes => added.join(", "),
-        Answer::No => format!("none in {}", runs(findings.runs)),
-        Answer::NothingAdded => "nothing to add".into(),
+        SearchAnswer::Yes if added.is_empty() => "as it is".into(),
+        SearchAnswer::Yes => added.join(", "),
+        SearchAnswer::No => format!("none in {}", runs(findings.runs)),
+        SearchAnswer::NothingAdded => "nothing to add".into(),
     };
-    (words, Bad::of(findings))
+    (words, Counterexample::of(findings))
 }
 
 /// Whether a run can lose data, in one or two sentences.
@@ -106,16 +108,16 @@ pub fn in_plain_words(setup: &Setup, findings: &Findings) -> String {
     let base = base(setup);
     let added: Vec<&Fault> = added(&base, findings).collect();
     match (findings.answer(), added.as_slice()) {
-        (Answer::Yes, []) => "It loses data without an added fault.".into(),
-        (Answer::Yes, faults) => {
+        (SearchAnswer::Yes, []) => "It loses data without an added fault.".into(),
+        (SearchAnswer::Yes, faults) => {
             let faults: Vec<String> = faults.iter().map(|fault| fault_told(fault, &base)).collect();
             format!("This is enough: {}.", faults.join("; "))
         }
-        (Answer::No, _) => format!(
+        (SearchAnswer::No, _) => format!(
             "We tried {} ways to add one fault. None of them loses data.",
             grouped(findings.runs)
         ),
-        (Answer::NothingAdded, _) => {
+        (SearchAnswer::NothingAdded, _) => {
             "No fault could be added to this run, so nothing was searched.".into()
         }
     }
@@ -146,18 +148,18 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
         }
         FaultKind::Crash { client } => format!("{client} crashes"),
         FaultKind::Delay { client, way, by } => {
-            let message = way_name(client, way, setup);
+            let message = route_name(client, way, setup);
             let what = match by {
                 Some(by) => format!("{message} takes {} s longer on its way", rounded(by)),
                 None => format!("{message} is lost"),
             };
             // A late write begins when it is sent, whatever its start says.
-            if way == Way::ToStorage {
+            if way == Route::ToStorage {
                 return what;
             }
             what
         }
-        FaultKind::Cut { client, server, length } => {
+        FaultKind::Partition { client, server, length } => {
             let end = name(server.unwrap_or(ServerId::FIRST));
             let end = if server.is_none() && setup.servers() > 1 { "all servers" } else { &end };
             let length = length.map(|length| format!(" for {} s", rounded(length)));
@@ -239,7 +241,7 @@ mod tests {
         assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
         let bad = told.bad.expect("it goes wrong");
         assert!(bad.query.contains("faults=delay:A-storage:write:"), "{}", bad.query);
-        assert_eq!(bad.headline, Headline::Corrupted);
+        assert_eq!(bad.class, OutcomeClass::Corrupted);
     }
 
     #[test]
@@ -247,14 +249,14 @@ mod tests {
         let link = "scenario=normal&storage=fencing";
         let bad = told(link, "overlap:1").bad.expect("a pause is longer than a lease");
         let setup = Query::parse(&bad.query).0.setup();
-        assert_eq!(Outcome::of(setup).headline(), bad.headline);
-        assert_eq!(bad.headline, Headline::AtRisk);
+        assert_eq!(Outcome::of(setup).class(), bad.class);
+        assert_eq!(bad.class, OutcomeClass::AtRisk);
     }
 
     #[test]
     fn a_search_that_finds_nothing_says_in_how_many_runs_and_within_which_bounds() {
         let told = told("storage=fencing", "overwritten:1:crash");
-        assert_eq!((told.answer, told.bad), (Answer::No, None));
+        assert_eq!((told.answer, told.bad), (SearchAnswer::No, None));
         assert!(told.words.starts_with("in none of "), "{}", told.words);
         assert!(told.bounds.contains("crash"), "{}", told.bounds);
         assert!(
@@ -291,7 +293,7 @@ mod tests {
             ),
         ] {
             let told = told(link, bounds);
-            assert_eq!(told.answer, Answer::NothingAdded, "{link}");
+            assert_eq!(told.answer, SearchAnswer::NothingAdded, "{link}");
             assert_eq!(told.words, format!("nothing was searched: {why}."));
             assert_eq!((told.bounds, told.bad), (String::new(), None));
             let setup = Query::parse(link).0.setup();
@@ -308,7 +310,7 @@ mod tests {
             ("scenario=pause", "without the faults of its scenario it does not happen"),
         ] {
             let told = told(link, "late:0");
-            assert_eq!(told.answer, Answer::No, "{link}");
+            assert_eq!(told.answer, SearchAnswer::No, "{link}");
             assert!(told.words.starts_with(words), "{}", told.words);
             assert!(told.bounds.starts_with("No fault is added to the run"), "{}", told.bounds);
         }

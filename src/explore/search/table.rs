@@ -15,17 +15,17 @@ pub struct Cell {
 
 /// Searches that run one after the other, and can be interrupted at any time.
 #[derive(Debug)]
-pub struct Table {
+pub struct SearchTable {
     bounds: Bounds,
     cells: Vec<Cell>,
     /// The one that is being made.
     search: Option<Search>,
 }
 
-impl Table {
+impl SearchTable {
     /// Searches in the runs of a setup, but with every service and every storage, service by
     /// service. Faults that a service has no place for are left out.
-    pub fn new(setup: &Setup, bounds: Bounds) -> Table {
+    pub fn new(setup: &Setup, bounds: Bounds) -> SearchTable {
         let services = ServiceKind::ALL.iter();
         let all = services.flat_map(|&service| {
             let params = *setup.params();
@@ -33,7 +33,7 @@ impl Table {
         });
         let possible = all.filter_map(|params| Setup::new(params.with_possible_faults()).ok());
         let cells = possible.map(|setup| Cell { setup, findings: None }).collect();
-        Table { bounds, cells, search: None }
+        SearchTable { bounds, cells, search: None }
     }
 
     /// The searches in their order.
@@ -60,7 +60,7 @@ impl Table {
         let part = self.search.as_ref().map_or(0.0, |search| {
             let progress = search.progress();
             // Schedules with fewer faults take next to no time beside those with the most.
-            if progress.faults == search.bounds().most { progress.part } else { 0.0 }
+            if progress.faults == search.bounds().max_faults { progress.part } else { 0.0 }
         });
         (over + part) / self.cells.len().max(1) as f64
     }

@@ -12,7 +12,7 @@ pub fn json(trace: &Trace, query: &str) -> String {
     let lines = words::log(trace);
     let text = |event: usize| told(&lines, event).map(|line| &line.text);
     let mut outcome = value!(trace.outcome);
-    outcome["headline"] = trace.outcome.headline().word().into();
+    outcome["headline"] = trace.outcome.class().word().into();
     let events: Vec<Value> = trace
         .events
         .iter()

@@ -3,7 +3,7 @@
 //!
 //! Everything here is a function of a query, and of the address at which the page shows it.
 
-mod causes;
+mod causality;
 mod json;
 mod log;
 mod open;

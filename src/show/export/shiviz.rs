@@ -1,7 +1,7 @@
 //! A run as a log for ShiViz, which draws the happened-before order of events:
 //! <https://bestchai.bitbucket.io/shiviz/>.
 
-use super::causes::causes;
+use super::causality::causes;
 use super::json::{name_and_details, told};
 use crate::show::words::{self, Line, actor_name, clock};
 use crate::sim::{Event, Node, Trace};

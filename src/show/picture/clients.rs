@@ -5,11 +5,11 @@ use super::drawing::{Drawing, Layer};
 use super::labels::{Ground, Label, Sign, forms};
 use crate::show::ink::{Ink, Shade};
 use crate::show::phrases::{about, seconds};
-use crate::show::run::{Client, NEVER, Stretch};
+use crate::show::run::{ClientAttempt, Interval, NEVER};
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::{Near, Weight, Wish};
 use crate::show::words::{message_name, service_name};
-use crate::sim::{Duration, Event, EventKind, Time, Way};
+use crate::sim::{Duration, Event, EventKind, Route, Time};
 
 impl Drawing<'_> {
     pub fn draw_clients(&mut self) {
@@ -19,7 +19,7 @@ impl Drawing<'_> {
             self.draw_hold(lane, client);
             for freeze in client.freezes.clone() {
                 let to = freeze.to.min(client.crashed.unwrap_or(NEVER));
-                self.draw_freeze(lane, client, Stretch { to, ..freeze });
+                self.draw_freeze(lane, client, Interval { to, ..freeze });
             }
             self.say_what_it_does(lane, client);
             self.draw_cuts(lane, client);
@@ -30,7 +30,7 @@ impl Drawing<'_> {
     }
 
     /// Dots while a client waits for the lock.
-    fn draw_wait(&mut self, lane: Lane, client: &Client) {
+    fn draw_wait(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some(asked) = client.asked.filter(|&asked| self.sees(asked)) else {
             return;
         };
@@ -71,7 +71,7 @@ impl Drawing<'_> {
     }
 
     /// A full bar while a client has the lock; red dashes while it only thinks so.
-    fn draw_hold(&mut self, lane: Lane, client: &Client) {
+    fn draw_hold(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some(got) = client.got.filter(|&got| self.sees(got)) else {
             return;
         };
@@ -86,7 +86,7 @@ impl Drawing<'_> {
         }
     }
 
-    fn draw_freeze(&mut self, lane: Lane, client: &Client, freeze: Stretch) {
+    fn draw_freeze(&mut self, lane: Lane, client: &ClientAttempt, freeze: Interval) {
         if !self.sees(freeze.from) {
             return;
         }
@@ -120,7 +120,7 @@ impl Drawing<'_> {
         }
     }
 
-    fn say_what_it_does(&mut self, lane: Lane, client: &Client) {
+    fn say_what_it_does(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some(got) = client.got else {
             return;
         };
@@ -160,8 +160,11 @@ impl Drawing<'_> {
             return;
         };
         let knows = client.learned.is_some_and(|at| at + Duration::from_millis(50) < client.done);
-        let both =
-            self.run.double.as_ref().is_some_and(|double| double.clients.contains(&client.id));
+        let both = self
+            .run
+            .lease_overlap
+            .as_ref()
+            .is_some_and(|double| double.clients.contains(&client.id));
         let renews_blindly = |event: &Event| match event.kind {
             EventKind::Prolonged { by, .. } => by == client.id,
             _ => false,
@@ -185,7 +188,7 @@ impl Drawing<'_> {
     }
 
     /// A black line above a client that cannot reach the lock service.
-    fn draw_cuts(&mut self, lane: Lane, client: &Client) {
+    fn draw_cuts(&mut self, lane: Lane, client: &ClientAttempt) {
         let is_flat = self.lanes.sizes.has_names_above() || self.lanes.sizes.disc == 0.0;
         let y = lane.top + if is_flat { 1.0 } else { -5.0 };
         for cut in client.cuts.iter().filter(|cut| cut.server.is_none()) {
@@ -208,16 +211,16 @@ impl Drawing<'_> {
 
     /// A cross at the edge of a client where a message is lost, a ring where one is held up: above
     /// for the lock service, below for the storage.
-    fn draw_strays(&mut self, lane: Lane, client: &Client) {
-        for stray in &client.strays {
-            let (y, aside) = match stray.way {
-                Way::ToService(_) | Way::FromService(_) => (lane.top, -11.0),
-                Way::ToStorage | Way::FromStorage => (lane.bottom(), 11.0),
+    fn draw_strays(&mut self, lane: Lane, client: &ClientAttempt) {
+        for delayed in &client.delays {
+            let (y, aside) = match delayed.way {
+                Route::ToService(_) | Route::FromService(_) => (lane.top, -11.0),
+                Route::ToStorage | Route::FromStorage => (lane.bottom(), 11.0),
             };
-            let x = self.x(stray.at).clamp(self.left + 5.0, self.right - 5.0);
+            let x = self.x(delayed.at).clamp(self.left + 5.0, self.right - 5.0);
             self.space.take((x - 6.0, y - 6.0, x + 6.0, y + 1.0), Weight::Solid);
-            if self.sees(stray.at) {
-                match stray.by {
+            if self.sees(delayed.at) {
+                match delayed.by {
                     Some(_) => {
                         let look = Look::fill(Ink::Paper).edge(Ink::Ink, 2.0);
                         self.disc(Layer::Top, (x, y), 4.0, look);
@@ -228,22 +231,22 @@ impl Drawing<'_> {
             if self.lanes.sizes.disc == 0.0 {
                 continue;
             }
-            let message = message_name(client.id, stray.way, stray.topic, self.run.setup());
-            let words = match stray.by {
+            let message = message_name(client.id, delayed.way, delayed.topic, self.run.setup());
+            let words = match delayed.by {
                 Some(by) => {
                     let late = format!("{} late", seconds(by));
                     vec![format!("{message} is {late}"), late, "late".into()]
                 }
                 None => vec![format!("{message} is lost"), "a message is lost".into()],
             };
-            let note = self.note(words, Near::Start(x + 9.0), y + aside, stray.at, Ink::Ink);
+            let note = self.note(words, Near::Start(x + 9.0), y + aside, delayed.at, Ink::Ink);
             let wish = Wish { far: 24.0, size: 13, is_bold: false, ..note.wish };
             self.label(4, Label { wish, ..note });
         }
     }
 
     /// A clock at the edge of a client whose clock is set.
-    fn draw_clocks(&mut self, lane: Lane, client: &Client) {
+    fn draw_clocks(&mut self, lane: Lane, client: &ClientAttempt) {
         for clock in &client.clocks {
             let x = self.x(clock.at).clamp(self.left + 7.0, self.right - 7.0);
             let is_small = self.lanes.sizes.disc == 0.0;
@@ -271,7 +274,7 @@ impl Drawing<'_> {
     }
 
     /// A cross where a client crashes, a black end where it gives up.
-    fn draw_end(&mut self, lane: Lane, client: &Client) {
+    fn draw_end(&mut self, lane: Lane, client: &ClientAttempt) {
         if let Some(crashed) = client.crashed {
             let (x, y) = (self.x(crashed) + 12.0, lane.middle());
             self.space.take((x - 8.0, y - 8.0, x + 8.0, y + 8.0), Weight::Solid);

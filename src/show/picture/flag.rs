@@ -20,7 +20,7 @@ impl Drawing<'_> {
         }
         let (end, y) = (self.axis.end(), self.lanes.axis);
         let mut remedy = None;
-        let visible = |loss: &&crate::show::run::Stretch| self.x(loss.from) < self.right - 4.0;
+        let visible = |loss: &&crate::show::run::Interval| self.x(loss.from) < self.right - 4.0;
         let losses: Vec<_> = self.view.losses.iter().filter(visible).copied().collect();
         for (index, loss) in losses.into_iter().enumerate() {
             let (from, to) = (self.x(loss.from), self.x(loss.to));

@@ -5,7 +5,7 @@ use super::labels::{Ground, Label, Request, forms};
 use super::{Form, Lane};
 use crate::show::ink::{Ink, Shade};
 use crate::show::phrases::seconds;
-use crate::show::run::{NEVER, ServiceFault, ServiceFaultKind, Stray, Turn};
+use crate::show::run::{DelayedMessage, NEVER, ServiceFault, ServiceFaultKind, Turn};
 use crate::show::shape::{Look, Pen, Point};
 use crate::show::space::{Near, Weight, Wish};
 use crate::show::words::{server_name, service_name};
@@ -61,9 +61,10 @@ impl Drawing<'_> {
         };
         let is_crowded = self.run.clients.len() > 3
             || self.lanes.sizes.has_names_above() && self.x(got) - self.left < 40.0;
-        let is_lost = |stray: &Stray| stray.at == turn.span.from && stray.by.is_none();
+        let is_lost =
+            |delayed: &DelayedMessage| delayed.at == turn.span.from && delayed.by.is_none();
         if is_crowded
-            || client.strays.iter().any(is_lost)
+            || client.delays.iter().any(is_lost)
             || !self.sees(got)
             || got.since(turn.span.from) > Duration::from_secs(2)
         {
@@ -293,7 +294,8 @@ impl Drawing<'_> {
 
     /// A red ground behind the clients that may rely on the lock at once.
     pub fn draw_double(&mut self) {
-        let Some(double) = self.run.double.as_ref().filter(|double| self.sees(double.span.from))
+        let Some(double) =
+            self.run.lease_overlap.as_ref().filter(|double| self.sees(double.span.from))
         else {
             return;
         };

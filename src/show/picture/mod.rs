@@ -25,7 +25,7 @@ pub use handles::{Grip, Handle, HandleKind, handles};
 pub use lanes::{Lane, Lanes};
 
 use super::axis::TimeAxis;
-use super::run::{Run, Stretch};
+use super::run::{Interval, Run};
 use super::shape::Shape;
 use super::story::Moment;
 use crate::sim::{Duration, Time};
@@ -85,7 +85,7 @@ pub struct View<'a> {
     /// The end that is being pulled, and the length that it stands for.
     pub held: Option<(Handle, Duration)>,
     /// The moments at which data is lost if the fault ends there.
-    pub losses: &'a [Stretch],
+    pub losses: &'a [Interval],
     /// Whether to leave room for the button with the remedy, beside the words about the losses.
     pub has_remedy: bool,
 }

@@ -4,7 +4,7 @@ use super::drawing::{Drawing, Layer};
 use super::labels::Request;
 use super::{Form, Lane};
 use crate::show::ink::Ink;
-use crate::show::run::Client;
+use crate::show::run::ClientAttempt;
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::{Area, Weight};
 use crate::sim::{ClientId, Duration, GaveUp, Time};
@@ -30,7 +30,7 @@ impl Drawing<'_> {
         let losers = self.run.loss().map(|loss| loss.lost.clone()).unwrap_or_default();
         for client in self.run.tries() {
             // A client that has begun again says something else by now.
-            let is_past = |later: &Client| {
+            let is_past = |later: &ClientAttempt| {
                 later.id == client.id && later.from > client.from && self.sees(later.from)
             };
             if self.run.later.iter().any(is_past) {
@@ -43,7 +43,7 @@ impl Drawing<'_> {
         }
     }
 
-    fn speech(&self, client: &Client) -> Option<Speech> {
+    fn speech(&self, client: &ClientAttempt) -> Option<Speech> {
         let run = self.run;
         let says = |words: &[&'static str]| Speech {
             client: client.id,
@@ -84,7 +84,7 @@ impl Drawing<'_> {
         if refused.is_some_and(|refused| !refused.late && self.sees(refused.at)) {
             return Some(says(&["But it is my turn!", "My turn!"]));
         }
-        let double = run.double.as_ref().filter(|double| self.sees(double.span.from));
+        let double = run.lease_overlap.as_ref().filter(|double| self.sees(double.span.from));
         if double.is_some_and(|double| double.clients.contains(&client.id)) {
             return Some(Speech { is_wrong: true, ..says(&["Mine!"]) });
         }
@@ -99,7 +99,8 @@ impl Drawing<'_> {
             run.saved.iter().any(|saved| saved.write.client == client.id && self.sees(saved.at));
         if saved {
             let is_lost = run.loss().is_some_and(|loss| loss.lost.contains(&client.id));
-            let stopped = |client: &Client| client.crashed.is_some() || client.gave_up.is_some();
+            let stopped =
+                |client: &ClientAttempt| client.crashed.is_some() || client.gave_up.is_some();
             let is_spared = run.clients.len() == 2
                 && (run.first_late_refusal().is_some() || run.clients.iter().any(stopped));
             return (is_lost || is_spared)
@@ -109,7 +110,7 @@ impl Drawing<'_> {
     }
 
     /// Whether a client shows by now that it does not know of the loss of its lock.
-    fn is_mistaken(&self, client: &Client) -> bool {
+    fn is_mistaken(&self, client: &ClientAttempt) -> bool {
         let Some(lost) = client.lost.filter(|&lost| self.sees(lost)) else {
             return false;
         };

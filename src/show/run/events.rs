@@ -1,7 +1,8 @@
 //! Reads the events of a run one after the other.
 
 use super::{
-    Client, ClockSet, Cut, Key, NEVER, ServiceFault, ServiceFaultKind, Stray, Stretch, Turn,
+    ClientAttempt, ClockSet, DelayedMessage, Interval, Key, NEVER, Partition, ServiceFault,
+    ServiceFaultKind, Turn,
 };
 use crate::sim::{ClientId, Event, EventKind, GaveUp, Node, Scenario, Span, SpanKind, Time, Trace};
 
@@ -9,7 +10,7 @@ use crate::sim::{ClientId, Event, EventKind, GaveUp, Node, Scenario, Span, SpanK
 const SHORTEST: Time = Time::from_micros(200_000);
 
 /// What a client did, as far as its own events say so, and what it did when it began again.
-pub fn client(id: ClientId, trace: &Trace) -> (Client, Vec<Client>) {
+pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
     let mut client = idle(id, Time::ZERO);
     let mut tries = Vec::new();
     // A client of etcd renews once when it hears that it has the lock, which is no news.
@@ -28,7 +29,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (Client, Vec<Client>) {
             EventKind::PromiseOver => client.lease_over = Some(at),
             EventKind::LearnedLoss { heeded: true, .. } => client.learned = Some(at),
             EventKind::Paused { length } => {
-                client.freezes.push(Stretch { from: at, to: at + length });
+                client.freezes.push(Interval { from: at, to: at + length });
             }
             EventKind::ClockSet { to, by, .. } => client.clocks.push(ClockSet { at, to, by }),
             EventKind::WriteSent { .. } => client.sent = Some(at),
@@ -43,11 +44,11 @@ pub fn client(id: ClientId, trace: &Trace) -> (Client, Vec<Client>) {
             EventKind::Finished => client.over = at,
             EventKind::StartedOver => tries.push(std::mem::replace(&mut client, idle(id, at))),
             EventKind::Delayed { way, topic, by } => {
-                client.strays.push(Stray { at, way, topic, by });
+                client.delays.push(DelayedMessage { at, way, topic, by });
             }
             EventKind::CutOff { server, length } => {
                 let to = length.map_or(NEVER, |length| at + length);
-                client.cuts.push(Cut { span: Stretch { from: at, to }, server });
+                client.cuts.push(Partition { span: Interval { from: at, to }, server });
             }
             _ => {}
         }
@@ -57,12 +58,12 @@ pub fn client(id: ClientId, trace: &Trace) -> (Client, Vec<Client>) {
     }
     let over = client.over;
     tries.push(client);
-    (Client { over, ..tries.remove(0) }, tries)
+    (ClientAttempt { over, ..tries.remove(0) }, tries)
 }
 
 /// A client that has not done anything yet.
-fn idle(id: ClientId, from: Time) -> Client {
-    Client {
+fn idle(id: ClientId, from: Time) -> ClientAttempt {
+    ClientAttempt {
         id,
         from,
         asked: None,
@@ -73,7 +74,7 @@ fn idle(id: ClientId, from: Time) -> Client {
         learned: None,
         freezes: Vec::new(),
         cuts: Vec::new(),
-        strays: Vec::new(),
+        delays: Vec::new(),
         clocks: Vec::new(),
         sent: None,
         answered: None,
@@ -102,7 +103,7 @@ pub fn turns(trace: &Trace) -> Vec<Turn> {
             }
             _ => continue,
         };
-        let span = Stretch { from: *at, to: NEVER };
+        let span = Interval { from: *at, to: NEVER };
         turns.push(Turn { client, token, event, span, lease_over: NEVER, why: None, servers: 0 });
     }
     turns
@@ -114,7 +115,7 @@ pub fn keys(trace: &Trace) -> Vec<Key> {
         SpanKind::Key(server) => {
             // What lasts to the end of the run goes on after it.
             let to = if span.to == trace.end { NEVER } else { span.to };
-            Some(Key { server, client: span.client, span: Stretch { from: span.from, to } })
+            Some(Key { server, client: span.client, span: Interval { from: span.from, to } })
         }
         _ => None,
     };
@@ -145,7 +146,7 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
             }
             _ => continue,
         };
-        service_faults.push(ServiceFault { kind, server, span: Stretch { from: *at, to } });
+        service_faults.push(ServiceFault { kind, server, span: Interval { from: *at, to } });
     }
     service_faults
 }

@@ -8,8 +8,8 @@ use crate::sim::{
 };
 
 pub use parts::{
-    Arrival, Client, ClockSet, Cut, Double, Key, Refused, Saved, ServiceFault, ServiceFaultKind,
-    Stray, Stretch, Turn,
+    Arrival, ClientAttempt, ClockSet, DelayedMessage, Interval, Key, LeaseOverlap, Partition,
+    Refused, Saved, ServiceFault, ServiceFaultKind, Turn,
 };
 
 /// Later than everything: the end of what does not end.
@@ -21,15 +21,15 @@ pub struct Run {
     /// What it is made from.
     pub trace: Trace,
     /// The clients, from A on.
-    pub clients: Vec<Client>,
+    pub clients: Vec<ClientAttempt>,
     /// What clients did when they began again, with an entry for each time.
-    pub later: Vec<Client>,
+    pub later: Vec<ClientAttempt>,
     /// The turns with the lock, in order.
     pub turns: Vec<Turn>,
     /// The keys, if there are several servers.
     pub keys: Vec<Key>,
     /// When nobody could get the lock, since its last holder had failed.
-    pub held_back: Vec<Stretch>,
+    pub held_back: Vec<Interval>,
     /// What happened to the lock service.
     pub service_faults: Vec<ServiceFault>,
     /// The writes that the storage took.
@@ -37,7 +37,7 @@ pub struct Run {
     /// Those that it refused.
     pub refused: Vec<Refused>,
     /// The first time that two clients could both count on the lock.
-    pub double: Option<Double>,
+    pub lease_overlap: Option<LeaseOverlap>,
     /// The last moment at which something happens that is worth a look.
     pub end: Time,
 }
@@ -66,14 +66,14 @@ impl Run {
             service_faults: events::service_faults(&trace),
             saved: Vec::new(),
             refused: Vec::new(),
-            double: None,
+            lease_overlap: None,
             trace,
         };
         let proofs = run.trace.proofs();
         run.note_writes(&proofs);
         for event in &run.trace.events {
             if let EventKind::HeldBack { until } = event.kind {
-                run.held_back.push(Stretch { from: event.at, to: until });
+                run.held_back.push(Interval { from: event.at, to: until });
             }
         }
         for turn in &mut run.turns {
@@ -89,7 +89,7 @@ impl Run {
         for client in run.clients.iter_mut().chain(&mut run.later) {
             client.find_loss(&run.turns);
         }
-        run.double = run.find_double(&proofs);
+        run.lease_overlap = run.find_double(&proofs);
         run
     }
 
@@ -99,23 +99,23 @@ impl Run {
     }
 
     /// What a client did.
-    pub fn client(&self, id: ClientId) -> &Client {
+    pub fn client(&self, id: ClientId) -> &ClientAttempt {
         &self.clients[id.index()]
     }
 
     /// Everything that clients did, with an entry for each time that one began.
-    pub fn tries(&self) -> impl Iterator<Item = &Client> {
+    pub fn tries(&self) -> impl Iterator<Item = &ClientAttempt> {
         self.clients.iter().chain(&self.later)
     }
 
     /// What a client did at a moment.
-    pub fn client_at(&self, id: ClientId, at: Time) -> &Client {
+    pub fn client_at(&self, id: ClientId, at: Time) -> &ClientAttempt {
         let later = self.later.iter().rfind(|client| client.id == id && client.from <= at);
         later.unwrap_or(self.client(id))
     }
 
     /// Who has a turn with the lock, by its place.
-    pub fn holder(&self, turn: usize) -> &Client {
+    pub fn holder(&self, turn: usize) -> &ClientAttempt {
         let own = self.tries().find(|client| client.turn == Some(turn));
         own.unwrap_or(self.client(self.turns[turn].client))
     }
@@ -246,15 +246,16 @@ impl Run {
         }
     }
 
-    fn find_double(&self, proofs: &[Proof]) -> Option<Double> {
-        let proof = proofs.iter().find(|proof| proof.fact == Fact::Double)?;
+    fn find_double(&self, proofs: &[Proof]) -> Option<LeaseOverlap> {
+        let proof = proofs.iter().find(|proof| proof.fact == Fact::LeaseOverlap)?;
         let at = |place: usize| proof.events.get(place).map(|&event| self.trace.events[event].at);
         let (from, to) = (at(0)?, at(1).unwrap_or(self.end));
-        let had =
-            |client: &&Client| client.got.is_some_and(|got| got <= from) && client.done > from;
+        let had = |client: &&ClientAttempt| {
+            client.got.is_some_and(|got| got <= from) && client.done > from
+        };
         let clients: Vec<ClientId> = union(self.tries().filter(had).map(|client| client.id));
         let clients = clients[clients.len().saturating_sub(2)..].to_vec();
-        (clients.len() == 2).then_some(Double { span: Stretch { from, to }, clients })
+        (clients.len() == 2).then_some(LeaseOverlap { span: Interval { from, to }, clients })
     }
 }
 

@@ -2,20 +2,20 @@
 
 use super::NEVER;
 use crate::sim::{
-    ClientId, Direction, Duration, Ended, GaveUp, Ppm, Refusal, ServerId, Time, Token, Topic, Way,
-    Write,
+    ClientId, Direction, Duration, Ended, GaveUp, Ppm, Refusal, Route, ServerId, Time, Token,
+    Topic, Write,
 };
 
 /// A stretch of time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Stretch {
+pub struct Interval {
     /// Its first moment.
     pub from: Time,
     /// The first moment after it, or [`NEVER`].
     pub to: Time,
 }
 
-impl Stretch {
+impl Interval {
     /// Whether a moment is in it.
     pub fn contains(&self, at: Time) -> bool {
         self.from <= at && at < self.to
@@ -29,7 +29,7 @@ impl Stretch {
 
 /// What a client did, and what happened to it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Client {
+pub struct ClientAttempt {
     /// Which client.
     pub id: ClientId,
     /// When it began; later than the run, if it began again.
@@ -47,11 +47,11 @@ pub struct Client {
     /// When it learned that its lock is gone.
     pub learned: Option<Time>,
     /// When it was frozen.
-    pub freezes: Vec<Stretch>,
+    pub freezes: Vec<Interval>,
     /// When it could not reach the lock service, or one of several servers.
-    pub cuts: Vec<Cut>,
+    pub cuts: Vec<Partition>,
     /// Its messages that were held up or lost.
-    pub strays: Vec<Stray>,
+    pub delays: Vec<DelayedMessage>,
     /// When its clock was set.
     pub clocks: Vec<ClockSet>,
     /// When it sent its data.
@@ -74,9 +74,9 @@ pub struct Client {
 
 /// A time during which a client could not talk to the lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Cut {
+pub struct Partition {
     /// When.
-    pub span: Stretch,
+    pub span: Interval,
     /// With which server, if not with all.
     pub server: Option<ServerId>,
 }
@@ -94,11 +94,11 @@ pub struct ClockSet {
 
 /// A message from a client, or to it, that was held up on its way or lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Stray {
+pub struct DelayedMessage {
     /// When it was sent.
     pub at: Time,
     /// Which way.
-    pub way: Way,
+    pub way: Route,
     /// What it is about.
     pub topic: Topic,
     /// How much later than usual it arrives, if it does.
@@ -115,7 +115,7 @@ pub struct Turn {
     /// The event that began it.
     pub event: usize,
     /// From the grant until the service takes the lock back.
-    pub span: Stretch,
+    pub span: Interval,
     /// When the lease was over, which the service may notice later.
     pub lease_over: Time,
     /// Why it ended, if it did.
@@ -132,7 +132,7 @@ pub struct Key {
     /// Whose.
     pub client: ClientId,
     /// From when until when.
-    pub span: Stretch,
+    pub span: Interval,
 }
 
 /// Something that happened to the lock service.
@@ -143,7 +143,7 @@ pub struct ServiceFault {
     /// To which server.
     pub server: ServerId,
     /// From when until when; both are the same where it takes no time.
-    pub span: Stretch,
+    pub span: Interval,
 }
 
 /// What can happen to a lock service.
@@ -210,14 +210,14 @@ pub struct Arrival {
 
 /// Two clients that could both count on the lock.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Double {
+pub struct LeaseOverlap {
     /// When.
-    pub span: Stretch,
+    pub span: Interval,
     /// Who.
     pub clients: Vec<ClientId>,
 }
 
-impl Client {
+impl ClientAttempt {
     /// Whether it is frozen at a moment.
     pub fn is_frozen(&self, at: Time) -> bool {
         self.freezes.iter().any(|freeze| freeze.contains(at))
@@ -236,7 +236,7 @@ impl Client {
     }
 
     /// The first time that it could not reach the lock service at all.
-    pub fn cut_off(&self) -> Option<&Cut> {
+    pub fn cut_off(&self) -> Option<&Partition> {
         self.cuts.iter().find(|cut| cut.server.is_none())
     }
 

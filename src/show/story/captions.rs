@@ -3,7 +3,7 @@
 
 use super::{Beat, BeatKind, Message, Weight};
 use crate::show::phrases::{number, seconds};
-use crate::show::run::{Client, Refused, Run, Turn};
+use crate::show::run::{ClientAttempt, Refused, Run, Turn};
 use crate::show::words::{capital, clients, server_name, service_name};
 use crate::sim::{
     ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, Refusal, ServerId, Time,
@@ -91,7 +91,7 @@ impl CaptionWriter<'_> {
         }
     }
 
-    fn of_client(&self, client: &Client, at: Time, kind: EventKind) -> Option<Beat> {
+    fn of_client(&self, client: &ClientAttempt, at: Time, kind: EventKind) -> Option<Beat> {
         let (id, service) = (client.id, self.service);
         let has_got = client.got.is_some_and(|got| got <= at);
         let beat = match kind {
@@ -135,7 +135,7 @@ impl CaptionWriter<'_> {
                 usual(BeatKind::Fault, at, caption)
             }
             EventKind::Acquired { .. } => self.heard_late(client, at)?,
-            EventKind::Delayed { .. } => self.strayed(client, at)?,
+            EventKind::Delayed { .. } => self.delayed_message(client, at)?,
             EventKind::WriteSent { .. } if self.is_stuck(id, at) => {
                 let caption = format!("{id} sends its data. It gets stuck on the way.");
                 Beat { to: at + INSTANT, ..great(BeatKind::Client, at, caption) }
@@ -180,7 +180,9 @@ impl CaptionWriter<'_> {
             Refusal::Token { highest } => Some(highest),
             Refusal::Sequencer | Refusal::Version { .. } | Refusal::Value { .. } => None,
         });
-        params.mark && by.is_some() && self.run.turn_of(id).is_some_and(|turn| turn.token == by)
+        params.fence_reads
+            && by.is_some()
+            && self.run.turn_of(id).is_some_and(|turn| turn.token == by)
     }
 
     /// Whether the write that a client sends at a moment takes long.
@@ -192,7 +194,7 @@ impl CaptionWriter<'_> {
     }
 
     /// One caption for all servers that a client cannot reach. It comes with the first of them.
-    fn few_servers(&self, client: &Client, server: ServerId, at: Time) -> Option<Beat> {
+    fn few_servers(&self, client: &ClientAttempt, server: ServerId, at: Time) -> Option<Beat> {
         let cut: Vec<ServerId> = client
             .cuts
             .iter()
@@ -211,7 +213,7 @@ impl CaptionWriter<'_> {
         Some(usual(BeatKind::Fault, at, caption))
     }
 
-    fn froze(&self, client: &Client, at: Time, length: Duration, has_got: bool) -> Beat {
+    fn froze(&self, client: &ClientAttempt, at: Time, length: Duration, has_got: bool) -> Beat {
         let id = client.id;
         if !has_got {
             return usual(BeatKind::Fault, at, format!("{id} freezes while it waits."));
@@ -225,7 +227,7 @@ impl CaptionWriter<'_> {
         Beat { to: at + INSTANT, least, ..usual(BeatKind::Fault, at, caption) }
     }
 
-    fn woke(&self, client: &Client, at: Time) -> Beat {
+    fn woke(&self, client: &ClientAttempt, at: Time) -> Beat {
         let (id, service) = (client.id, self.service);
         let soon = |then: Option<Time>| {
             then.is_some_and(|then| then >= at && then.since(at) < INSTANT * 500)

@@ -3,7 +3,7 @@
 //! [`captions`] makes the turning points from the events, by rule; [`timing`] gives each its time.
 
 mod captions;
-mod strays;
+mod delays;
 mod timing;
 mod writes;
 

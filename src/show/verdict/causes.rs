@@ -4,9 +4,9 @@ use crate::diagnosis::{Cause, without};
 use crate::link::{Key, schema};
 use crate::show::phrases::{number, seconds};
 use crate::show::run::Run;
-use crate::show::words::{grouped, list, message_name, server_name, service_name, way_name};
+use crate::show::words::{grouped, list, message_name, route_name, server_name, service_name};
 use crate::sim::{
-    ClientId, ClockSetting, Ended, EventKind, Extension, FaultKind, JobOfA, Renewal, Trace,
+    ClientId, ClockSetting, Ended, EventKind, FaultKind, JobOfA, RenewMode, Renewal, Trace,
 };
 
 /// Some causes as one clause in the past tense.
@@ -45,17 +45,17 @@ fn fault(run: &Run, kind: FaultKind) -> String {
         FaultKind::Pause { client, length } => format!("{client} froze for {}", seconds(length)),
         FaultKind::Crash { client } => format!("{client} crashed"),
         FaultKind::Delay { client, way, by } => {
-            let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.strays);
+            let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
             let message = match delayed.find(|it| (it.way, it.by) == (way, by)) {
                 Some(delayed) => message_name(client, way, delayed.topic, setup),
-                None => way_name(client, way, setup),
+                None => route_name(client, way, setup),
             };
             match by {
                 Some(by) => format!("{message} was {} late", seconds(by)),
                 None => format!("{message} never arrived"),
             }
         }
-        FaultKind::Cut { client, server, length } => {
+        FaultKind::Partition { client, server, length } => {
             let end = server.map_or(service.into(), |server| server_name(server, setup));
             let length = length.map(|it| format!(" for {}", seconds(it))).unwrap_or_default();
             format!("{client} was cut off from {end}{length}")
@@ -121,7 +121,7 @@ pub fn careless_renewal(run: &Run) -> Option<String> {
             let is_revived =
                 attempt.lost.is_some_and(|lost| lost < event.at) && event.at < attempt.done;
             let params = run.setup().params();
-            (is_revived && params.extend == Extension::Naive && (schema::EXTEND.matters)(params))
+            (is_revived && params.extend == RenewMode::Naive && (schema::EXTEND.matters)(params))
                 .then(|| format!("{client} set its expired key again"))
         }
         _ => None,
@@ -140,7 +140,7 @@ pub fn takes_time(cause: &Cause) -> bool {
 pub fn subject(cause: &Cause) -> Option<ClientId> {
     let Cause::Fault(fault) = cause else { return None };
     match fault.kind {
-        FaultKind::Pause { client, .. } | FaultKind::Cut { client, .. } => Some(client),
+        FaultKind::Pause { client, .. } | FaultKind::Partition { client, .. } => Some(client),
         _ => None,
     }
 }

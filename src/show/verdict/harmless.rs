@@ -2,7 +2,7 @@
 
 use super::data_of;
 use crate::show::phrases::{about, number};
-use crate::show::run::{Client, Refused, Run};
+use crate::show::run::{ClientAttempt, Refused, Run};
 use crate::show::words::{clients, policy_name, service_name};
 use crate::sim::{ClientId, Ended, GaveUp, Refusal};
 
@@ -49,7 +49,7 @@ fn refusal(run: &Run, refused: &Refused) -> String {
         (Refusal::Token { highest }, Some(token)) if refused.late => {
             let then = starts_over(run, client);
             let reader = run.turns.iter().find(|turn| turn.token == Some(highest));
-            return match reader.filter(|_| run.setup().params().mark) {
+            return match reader.filter(|_| run.setup().params().fence_reads) {
                 Some(turn) => format!(
                     "{} showed {highest} when it read. So {token} came too late, and {client} {then}.",
                     turn.client
@@ -105,7 +105,7 @@ pub fn safe(run: &Run) -> (String, String) {
     )
 }
 
-fn crash(run: &Run, dead: &Client) -> String {
+fn crash(run: &Run, dead: &ClientAttempt) -> String {
     // The next holder counts only if it waited for the lease of the dead client.
     let waiter = || {
         let crashed = dead.crashed?;

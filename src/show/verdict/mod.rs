@@ -8,7 +8,7 @@ use super::run::Run;
 use super::words::{capital, clients, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
 use crate::link::schema;
-use crate::sim::{ClientId, Headline, Policy};
+use crate::sim::{ClientId, OutcomeClass, Policy};
 use causes::{careless_renewal, clauses, subject, takes_time};
 
 /// The end of a run in a few sentences.
@@ -29,13 +29,13 @@ pub fn verdict(run: &Run) -> Verdict {
     let diagnosis = diagnose(&run.trace);
     let Diagnosis { class, findings } = &diagnosis;
     let main = match class {
-        Headline::Corrupted | Headline::AtRisk => findings.first(),
-        Headline::Stuck => findings.last(),
-        Headline::Protected | Headline::Safe => None,
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk => findings.first(),
+        OutcomeClass::Stuck => findings.last(),
+        OutcomeClass::Protected | OutcomeClass::Safe => None,
     };
     let (title, mut reason) = match main {
         Some(finding) => (title(run, finding), reason(run, finding)),
-        None if *class == Headline::Protected || !run.refused.is_empty() => {
+        None if *class == OutcomeClass::Protected || !run.refused.is_empty() => {
             harmless::protected(run)
         }
         None => harmless::safe(run),
@@ -49,7 +49,7 @@ pub fn verdict(run: &Run) -> Verdict {
         }
     }
     let causes = diagnosis.causes().iter().map(|cause| cause.print(run.setup())).collect();
-    Verdict { title, reason, causes, is_bad: *class == Headline::Corrupted }
+    Verdict { title, reason, causes, is_bad: *class == OutcomeClass::Corrupted }
 }
 
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
@@ -57,7 +57,9 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     match harm {
         Harm::LostUpdate => format!("{} is lost.", data_of(victims)),
         Harm::LeaseOverlap => format!("{who} had the lock at once."),
-        Harm::LateWrite if run.trace.outcome.double.is_zero() => "Nothing is lost, by luck.".into(),
+        Harm::LateWrite if run.trace.outcome.lease_overlap.is_zero() => {
+            "Nothing is lost, by luck.".into()
+        }
         Harm::LateWrite => format!("{who} wrote late."),
         Harm::NoProgress if victims.is_empty() => "Nothing is saved.".into(),
         Harm::NoProgress => {
@@ -152,7 +154,7 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
     let more = redlock.or(renewal.map(|it| format!(" {it}."))).unwrap_or_default();
     let saved = if run.saved.last() == Some(loss) { "saved last" } else { "saved over it" };
     match causes {
-        _ if run.double.is_some() => format!("{why}.{more}"),
+        _ if run.lease_overlap.is_some() => format!("{why}.{more}"),
         [only] if subject(only) == Some(writer) => format!("{why}, and {saved}.{more}"),
         _ => format!("{why}. {writer} {saved}.{more}"),
     }

@@ -32,8 +32,12 @@ fn fact(trace: &Trace, lines: &[Line], Proof { fact, events }: &Proof) -> String
         Fact::LateAccepted => count("Late writes accepted", outcome.late_accepted),
         Fact::LateRejected => count("Late writes refused", outcome.late_rejected),
         Fact::Conflicts => count("Writes refused that were not late", outcome.conflicts),
-        Fact::Double => for_a_while("Two clients could rely on the lock", outcome.double),
-        Fact::Overlap => for_a_while("Two clients believed to hold the lock", outcome.overlap),
+        Fact::LeaseOverlap => {
+            for_a_while("Two clients could rely on the lock", outcome.lease_overlap)
+        }
+        Fact::BeliefOverlap => {
+            for_a_while("Two clients believed to hold the lock", outcome.belief_overlap)
+        }
         Fact::HeldByDead => for_a_while("A dead client held the lock", outcome.held_by_dead),
     };
     let mut steps: Vec<String> = events.iter().map(|event| step(lines, *event)).collect();

@@ -1,7 +1,7 @@
 //! The names of faults.
 
 use super::names::{server_name, service_name};
-use crate::sim::{ClientId, FaultKind, ServerId, Setup, Topic, Way};
+use crate::sim::{ClientId, FaultKind, Route, ServerId, Setup, Topic};
 
 /// A fault in a few words, as it is called in a run.
 pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
@@ -11,9 +11,9 @@ pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
         FaultKind::Crash { client } => format!("{client}’s crash"),
         FaultKind::Delay { client, way, by } => {
             let what = if by.is_some() { "delay" } else { "loss" };
-            format!("{what} of {}", way_name(client, way, setup))
+            format!("{what} of {}", route_name(client, way, setup))
         }
-        FaultKind::Cut { client, server, .. } => {
+        FaultKind::Partition { client, server, .. } => {
             let end = server.map_or(service.into(), |server| server_name(server, setup));
             format!("cut between {client} and {end}")
         }
@@ -32,19 +32,19 @@ pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
 }
 
 /// The next message that a client sends or gets on this way.
-pub fn way_name(client: ClientId, way: Way, setup: &Setup) -> String {
+pub fn route_name(client: ClientId, way: Route, setup: &Setup) -> String {
     match way {
-        Way::ToStorage => format!("{client}’s write"),
-        Way::FromStorage => format!("the storage’s next answer to {client}"),
-        Way::ToService(server) => format!("{client}’s next message to {}", end(server, setup)),
-        Way::FromService(server) => {
+        Route::ToStorage => format!("{client}’s write"),
+        Route::FromStorage => format!("the storage’s next answer to {client}"),
+        Route::ToService(server) => format!("{client}’s next message to {}", end(server, setup)),
+        Route::FromService(server) => {
             format!("the next answer of {} to {client}", end(server, setup))
         }
     }
 }
 
 /// A message on its way, by what it is about.
-pub fn message_name(client: ClientId, way: Way, topic: Topic, setup: &Setup) -> String {
+pub fn message_name(client: ClientId, way: Route, topic: Topic, setup: &Setup) -> String {
     let question = match topic {
         Topic::Request | Topic::Grant => "request for the lock",
         Topic::Renewal => "renewal",
@@ -55,20 +55,20 @@ pub fn message_name(client: ClientId, way: Way, topic: Topic, setup: &Setup) -> 
     };
     let is_one = setup.servers() == 1;
     match (way, topic) {
-        (Way::ToService(server), _) if !is_one => {
+        (Route::ToService(server), _) if !is_one => {
             format!("{client}’s {question} to {}", end(server, setup))
         }
-        (Way::ToStorage | Way::ToService(_), _) => format!("{client}’s {question}"),
-        (Way::FromService(server), Topic::News) => {
+        (Route::ToStorage | Route::ToService(_), _) => format!("{client}’s {question}"),
+        (Route::FromService(server), Topic::News) => {
             format!("a message from {} to {client}", end(server, setup))
         }
-        (Way::FromService(_), Topic::Grant) if is_one => {
+        (Route::FromService(_), Topic::Grant) if is_one => {
             format!("the news that {client} has the lock")
         }
-        (Way::FromService(server), _) if !is_one => {
+        (Route::FromService(server), _) if !is_one => {
             format!("the answer of {} to {client}’s {question}", end(server, setup))
         }
-        (Way::FromStorage | Way::FromService(_), _) => {
+        (Route::FromStorage | Route::FromService(_), _) => {
             format!("the answer to {client}’s {question}")
         }
     }

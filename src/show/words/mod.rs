@@ -9,7 +9,7 @@ pub mod settings;
 mod steps;
 
 pub use facts::facts;
-pub use faults::{fault_name, message_name, way_name};
+pub use faults::{fault_name, message_name, route_name};
 pub use log::{Line, log, log_text};
 pub use names::{
     actor_name, capital, class_meaning, class_name, clients, clock, grouped, list, policy_name,

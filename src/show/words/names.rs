@@ -2,7 +2,7 @@
 
 use super::services::service_words;
 use crate::sim::{
-    ClientId, Duration, Headline, Node, Params, Policy, Ppm, Renewal, Scenario, ServerId,
+    ClientId, Duration, Node, OutcomeClass, Params, Policy, Ppm, Renewal, Scenario, ServerId,
     ServiceKind, Setup, Time,
 };
 
@@ -70,24 +70,24 @@ pub fn value(stored: Option<ClientId>) -> String {
 }
 
 /// A class of runs in a word. The style sheet has a sign for each.
-pub fn class_name(class: Headline) -> &'static str {
+pub fn class_name(class: OutcomeClass) -> &'static str {
     match class {
-        Headline::Corrupted => "lost",
-        Headline::AtRisk => "luck",
-        Headline::Stuck => "stuck",
-        Headline::Protected => "guarded",
-        Headline::Safe => "fine",
+        OutcomeClass::Corrupted => "lost",
+        OutcomeClass::AtRisk => "luck",
+        OutcomeClass::Stuck => "stuck",
+        OutcomeClass::Protected => "guarded",
+        OutcomeClass::Safe => "fine",
     }
 }
 
 /// What a class of runs means, in words that follow a colon.
-pub fn class_meaning(class: Headline) -> &'static str {
+pub fn class_meaning(class: OutcomeClass) -> &'static str {
     match class {
-        Headline::Corrupted => "data is lost",
-        Headline::AtRisk => "only luck saves the data",
-        Headline::Stuck => "somebody never gets to save",
-        Headline::Protected => "the check protects the data",
-        Headline::Safe => "nothing is lost",
+        OutcomeClass::Corrupted => "data is lost",
+        OutcomeClass::AtRisk => "only luck saves the data",
+        OutcomeClass::Stuck => "somebody never gets to save",
+        OutcomeClass::Protected => "the check protects the data",
+        OutcomeClass::Safe => "nothing is lost",
     }
 }
 

@@ -4,8 +4,8 @@
 use crate::link::{Key, Query, Value, faults};
 use crate::show::words::{policy_name, rounded, scenario_name, service_name};
 use crate::sim::{
-    Care, ClockSetting, Extension, JobOfA, Policy, Renewal, Restart, Scenario, SequencerCheck,
-    ServiceKind, Time, TokenSource,
+    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    SequencerCheck, ServiceKind, Time, TokenSource,
 };
 
 /// What a key is called; nothing, if it says only how a run is shown.
@@ -87,14 +87,14 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             TokenSource::None => "None",
             TokenSource::Incr => "From a counter (INCR)",
         },
-        "release" => match Care::from_word(word)? {
-            Care::Safe => "Deletes the key if it is its own",
-            Care::Naive => "Deletes the key, whosever it is",
+        "release" => match ReleaseMode::from_word(word)? {
+            ReleaseMode::Safe => "Deletes the key if it is its own",
+            ReleaseMode::Naive => "Deletes the key, whosever it is",
         },
-        "extend" => match Extension::from_word(word)? {
-            Extension::Safe => "Fails",
-            Extension::Naive => "Sets it anew if it is gone",
-            Extension::Blind => "Gives it more time, whosever it is",
+        "extend" => match RenewMode::from_word(word)? {
+            RenewMode::Safe => "Fails",
+            RenewMode::Naive => "Sets it anew if it is gone",
+            RenewMode::Blind => "Gives it more time, whosever it is",
         },
         "clock" => match ClockSetting::from_word(word)? {
             ClockSetting::Step => "At once",

@@ -4,10 +4,10 @@
 //! lease. After a failure it unlocks everywhere, and tries again after a random delay. A single
 //! server is a majority of one.
 
-use super::{ANSWER_TIMEOUT, News, answer_timeout};
-use crate::sim::agenda::Timer;
+use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
+use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::sim::service::KeyRules;
@@ -76,7 +76,7 @@ impl KeyLock {
 
     /// Asks all servers for the lock.
     pub fn ask(&mut self, context: &mut Context) {
-        context.tell(Node::Client(self.id), EventKind::Asked);
+        context.emit(Node::Client(self.id), EventKind::Asked);
         self.put(Purpose::Acquire, context);
     }
 
@@ -92,7 +92,7 @@ impl KeyLock {
     }
 
     /// Handles a timer.
-    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<News> {
+    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         match timer {
             // A timer that fired during a pause is late, and counts all the same.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
@@ -114,7 +114,7 @@ impl KeyLock {
         from: ServerId,
         message: Message,
         context: &mut Context,
-    ) -> Option<News> {
+    ) -> Option<LockEvent> {
         let Message::Reply { reply, asked } = message else {
             return None;
         };
@@ -139,7 +139,7 @@ impl KeyLock {
         None
     }
 
-    fn decide(&mut self, round: Round, context: &mut Context) -> Option<News> {
+    fn decide(&mut self, round: Round, context: &mut Context) -> Option<LockEvent> {
         self.round = None;
         let [answered, won] = [round.answered, round.agreed].map(|bits| bits.count_ones() as u8);
         let all_answered = answered == self.servers;
@@ -147,8 +147,8 @@ impl KeyLock {
         let good = won >= self.majority && until > context.now;
         match round.purpose {
             Purpose::Acquire if good => {
-                self.plan_renewal(round.asked + self.ttl / 3, context);
-                Some(News::Acquired { token: round.token, value: self.value, until })
+                self.schedule_renewal(round.asked + self.ttl / 3, context);
+                Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Purpose::Acquire => {
                 // A server that did not answer may have stored the key all the same, and one that
@@ -157,21 +157,21 @@ impl KeyLock {
                     self.send(Purpose::Release, context);
                 }
                 let retry_in = self.retry + context.random.up_to(self.retry / 4);
-                Some(News::Refused { won, answered, retry_in })
+                Some(LockEvent::Refused { won, answered, retry_in })
             }
             Purpose::Renew if good => {
-                self.plan_renewal(round.asked + self.ttl / 3, context);
-                Some(News::Extended { until })
+                self.schedule_renewal(round.asked + self.ttl / 3, context);
+                Some(LockEvent::Extended { until })
             }
             Purpose::Renew if all_answered && won < self.majority => {
                 self.renew_at = None;
-                Some(News::Lost { assumed: false })
+                Some(LockEvent::Lost { assumed: false })
             }
             Purpose::Renew => {
-                self.plan_renewal(round.asked + self.answer_timeout, context);
+                self.schedule_renewal(round.asked + self.answer_timeout, context);
                 None
             }
-            Purpose::Release if all_answered || !self.insists => Some(News::Released),
+            Purpose::Release if all_answered || !self.insists => Some(LockEvent::Released),
             Purpose::Release => {
                 self.put(Purpose::Release, context);
                 None
@@ -179,7 +179,7 @@ impl KeyLock {
         }
     }
 
-    fn plan_renewal(&mut self, at: Time, context: &mut Context) {
+    fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
         if self.renews {
             let at = at.max(context.now);
             self.renew_at = Some(at);

@@ -4,11 +4,11 @@ mod keys;
 mod protocol;
 mod sessions;
 
-use super::agenda::Timer;
 use super::choice::ClockSetting;
 use super::clock::{ClientClock, LeaseEnd};
 use super::context::{AFTERMATH, Context};
 use super::event::{EventKind, GaveUp, Write};
+use super::event_queue::Timer;
 use super::fault::{Anchor, Direction};
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Token, Version};
@@ -16,7 +16,7 @@ use super::scenario::Job;
 use super::service::LeaseClock;
 use super::setup::Setup;
 use super::time::{Duration, Time};
-use protocol::{News, Protocol};
+use protocol::{LockClient, LockEvent};
 
 /// How long a client waits for an answer that it cannot do without, before it repeats the question.
 const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
@@ -84,7 +84,7 @@ struct Hold {
 pub struct Client {
     id: ClientId,
     job: Job,
-    protocol: Protocol,
+    protocol: LockClient,
     phase: Phase,
     hold: Option<Hold>,
     clock: ClientClock,
@@ -108,14 +108,14 @@ impl Client {
         Client {
             id,
             job,
-            protocol: Protocol::new(id, job, context.setup),
+            protocol: LockClient::new(id, job, context.setup),
             phase: Phase::Waiting,
             hold: None,
             clock: ClientClock::default(),
             base: Version::default(),
             pauses: 0,
             deferred: Vec::new(),
-            restarts_left: if context.setup.params().again { MAX_RESTARTS } else { 0 },
+            restarts_left: if context.setup.params().retry_job { MAX_RESTARTS } else { 0 },
             has_failed: false,
         }
     }
@@ -167,7 +167,7 @@ impl Client {
         if self.pauses > 1 {
             return;
         }
-        context.tell(Node::Client(self.id), EventKind::Paused { length });
+        context.emit(Node::Client(self.id), EventKind::Paused { length });
         if let Phase::Working { ends } = self.phase {
             self.phase = Phase::Suspended { left: ends.since(context.now) };
         }
@@ -182,7 +182,7 @@ impl Client {
         if self.pauses > 0 {
             return;
         }
-        context.tell(Node::Client(self.id), EventKind::Woke);
+        context.emit(Node::Client(self.id), EventKind::Woke);
         if let Phase::Suspended { left } = self.phase {
             self.work(left, context);
         }
@@ -195,7 +195,7 @@ impl Client {
     pub fn crash(&mut self, context: &mut Context) {
         if !self.is_over() {
             self.phase = Phase::Dead;
-            context.tell(Node::Client(self.id), EventKind::Crashed);
+            context.emit(Node::Client(self.id), EventKind::Crashed);
         }
     }
 
@@ -208,10 +208,10 @@ impl Client {
         let params = context.setup.params();
         let rate = (params.clock == ClockSetting::Slew).then_some(params.slew);
         let notices = rate.is_some() || params.profile().client_clock == LeaseClock::Wall;
-        context.tell(Node::Client(self.id), EventKind::ClockSet { to, by, rate });
+        context.emit(Node::Client(self.id), EventKind::ClockSet { to, by, rate });
         if notices {
             self.clock.set(context.now, to, by, rate);
-            self.plan_look(context);
+            self.schedule_clock_check(context);
         }
     }
 
@@ -264,24 +264,24 @@ impl Client {
                 self.protocol.ask(context);
             }
             Input::Timer(timer) => {
-                let news = self.protocol.on_timer(timer, context);
-                self.hear(news, context);
+                let lock_event = self.protocol.on_timer(timer, context);
+                self.on_lock_event(lock_event, context);
             }
             Input::Message { from: Node::Server(server), message } => {
-                let news = self.protocol.on_message(server, message, context);
-                self.hear(news, context);
+                let lock_event = self.protocol.on_message(server, message, context);
+                self.on_lock_event(lock_event, context);
             }
             // A client that gave up meanwhile does not begin its work any more.
             Input::Message { message: Message::Value { value, version }, .. }
                 if self.phase == Phase::Reading =>
             {
                 self.base = version;
-                context.tell(Node::Client(self.id), EventKind::Read { value, version });
+                context.emit(Node::Client(self.id), EventKind::Read { value, version });
                 self.work(self.job.work, context);
                 context.reach(self.id, Anchor::Work);
             }
             Input::Message { message: Message::WriteAnswer { accepted }, .. } => {
-                context.tell(Node::Client(self.id), EventKind::WriteAnswered { accepted });
+                context.emit(Node::Client(self.id), EventKind::WriteAnswered { accepted });
                 self.has_failed |= !accepted;
                 self.release(context);
             }
@@ -289,60 +289,63 @@ impl Client {
         }
     }
 
-    fn hear(&mut self, news: Option<News>, context: &mut Context) {
+    fn on_lock_event(&mut self, lock_event: Option<LockEvent>, context: &mut Context) {
         let me = Node::Client(self.id);
-        match news {
+        match lock_event {
             None => {}
-            Some(News::Acquired { token, value, until }) => {
+            Some(LockEvent::Acquired { token, value, until }) => {
                 let end = self.clock.lease_end(context.now, until);
                 let (promise_over, look_at, lost) = (false, None, false);
                 self.hold = Some(Hold { token, value, until, promise_over, end, look_at, lost });
-                context.tell(me, EventKind::Acquired { token, value, until });
+                context.emit(me, EventKind::Acquired { token, value, until });
                 context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
-                self.plan_look(context);
+                self.schedule_clock_check(context);
                 context.reach(self.id, Anchor::Acquired);
                 self.phase = Phase::Reading;
                 self.read(context);
             }
-            Some(News::Extended { until }) => {
+            Some(LockEvent::Extended { until }) => {
                 if let Some(hold) = &mut self.hold {
                     hold.until = until;
                     hold.promise_over = false;
                     hold.end = self.clock.lease_end(context.now, until);
-                    context.tell(me, EventKind::Extended { until });
+                    context.emit(me, EventKind::Extended { until });
                     context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
-                    self.plan_look(context);
+                    self.schedule_clock_check(context);
                 }
             }
-            Some(News::Refused { won, answered, retry_in }) => {
-                context.tell(me, EventKind::Refused { won, answered, retry_in });
+            Some(LockEvent::Refused { won, answered, retry_in }) => {
+                context.emit(me, EventKind::Refused { won, answered, retry_in });
                 context.set_timer(self.id, context.now + retry_in, Timer::Ask);
             }
-            Some(News::InDoubt) => {
-                context.tell(me, EventKind::InDoubt);
-                if self.job.obey && self.is_working() {
+            Some(LockEvent::InDoubt) => {
+                context.emit(me, EventKind::InDoubt);
+                if self.job.abort_on_lease_loss && self.is_working() {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
-            Some(News::Lost { assumed }) => {
+            Some(LockEvent::Lost { assumed }) => {
                 if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
                     hold.lost = true;
-                    context.tell(me, EventKind::LearnedLoss { heeded: self.job.obey, assumed });
+                    context.emit(
+                        me,
+                        EventKind::LearnedLoss { heeded: self.job.abort_on_lease_loss, assumed },
+                    );
                 }
                 self.stop_if_lease_over(context);
             }
-            Some(News::SessionEnded) if self.restarts_left > 0 => {
+            Some(LockEvent::SessionEnded) if self.restarts_left > 0 => {
                 self.give_up(GaveUp::SessionEnded, context);
             }
-            Some(News::SessionEnded) => {
-                context.tell(me, EventKind::GaveUp { why: GaveUp::SessionEnded });
+            Some(LockEvent::SessionEnded) => {
+                context.emit(me, EventKind::GaveUp { why: GaveUp::SessionEnded });
                 self.phase = Phase::Done;
             }
-            Some(News::Released) if self.restarts_left > 0 && self.has_failed => {
+            Some(LockEvent::Released) if self.restarts_left > 0 && self.has_failed => {
                 self.start_over(context);
             }
-            Some(News::Released) => {
-                context.tell(me, EventKind::Finished);
+            Some(LockEvent::Released) => {
+                context.emit(me, EventKind::Finished);
                 self.phase = Phase::Done;
             }
         }
@@ -350,12 +353,12 @@ impl Client {
 
     /// Begins again after a while, with a session or a lock value of its own.
     fn start_over(&mut self, context: &mut Context) {
-        context.tell(Node::Client(self.id), EventKind::StartedOver);
+        context.emit(Node::Client(self.id), EventKind::StartedOver);
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
         let at = context.now + RESTART_DELAY;
         context.set_timer(self.id, at, Timer::Ask);
         *self = Client {
-            protocol: Protocol::new(self.id, self.job, context.setup),
+            protocol: LockClient::new(self.id, self.job, context.setup),
             phase: Phase::StartingOver { at },
             hold: None,
             restarts_left: self.restarts_left - 1,
@@ -367,7 +370,7 @@ impl Client {
 
     fn read(&self, context: &mut Context) {
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
-        let token = token.filter(|_| context.setup.params().mark);
+        let token = token.filter(|_| context.setup.params().fence_reads);
         context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value });
     }
 
@@ -381,7 +384,7 @@ impl Client {
     fn finish_work(&mut self, context: &mut Context) {
         if self.job.check {
             let good = self.hold.is_some() && !self.considers_lease_over(context.now);
-            context.tell(Node::Client(self.id), EventKind::Checked { good });
+            context.emit(Node::Client(self.id), EventKind::Checked { good });
             if !good {
                 self.give_up(GaveUp::LeaseOver, context);
                 return;
@@ -401,7 +404,7 @@ impl Client {
         }
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
         let write = Write { client: self.id, token, value, base: self.base, sent: context.now };
-        context.tell(Node::Client(self.id), EventKind::WriteSent { token, base: self.base });
+        context.emit(Node::Client(self.id), EventKind::WriteSent { token, base: self.base });
         context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
     }
 
@@ -415,7 +418,7 @@ impl Client {
             return false;
         };
         hold.promise_over = true;
-        context.tell(Node::Client(self.id), EventKind::PromiseOver);
+        context.emit(Node::Client(self.id), EventKind::PromiseOver);
         true
     }
 
@@ -427,20 +430,22 @@ impl Client {
 
     /// Stops working if the client is to obey and knows that it may not rely on the lock.
     fn stop_if_lease_over(&mut self, context: &mut Context) {
-        if self.job.obey && self.is_working() {
+        if self.job.abort_on_lease_loss && self.is_working() {
             if self.considers_lease_over(context.now) {
                 self.give_up(GaveUp::Obeyed, context);
             } else {
-                self.plan_look(context);
+                self.schedule_clock_check(context);
             }
         }
     }
 
     /// Plans when a client that obeys looks at its clock, if that was set. Otherwise the timer for
     /// the end of the promise is enough.
-    fn plan_look(&mut self, context: &mut Context) {
+    fn schedule_clock_check(&mut self, context: &mut Context) {
         let (clock, now) = (self.clock, context.now);
-        if let Some(hold) = self.hold.as_mut().filter(|_| self.job.obey && clock.was_set()) {
+        if let Some(hold) =
+            self.hold.as_mut().filter(|_| self.job.abort_on_lease_loss && clock.was_set())
+        {
             let at = clock.when(hold.end, now);
             hold.look_at = Some(at);
             context.set_timer(self.id, at, Timer::LeaseOver);
@@ -453,13 +458,13 @@ impl Client {
 
     fn give_up(&mut self, why: GaveUp, context: &mut Context) {
         self.has_failed = true;
-        context.tell(Node::Client(self.id), EventKind::GaveUp { why });
+        context.emit(Node::Client(self.id), EventKind::GaveUp { why });
         self.release(context);
     }
 
     fn release(&mut self, context: &mut Context) {
         self.phase = Phase::Releasing;
-        context.tell(Node::Client(self.id), EventKind::Releasing);
+        context.emit(Node::Client(self.id), EventKind::Releasing);
         self.protocol.release(context);
     }
 }

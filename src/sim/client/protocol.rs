@@ -2,17 +2,17 @@
 
 use super::keys::KeyLock;
 use super::sessions::SessionLock;
-use crate::sim::agenda::Timer;
 use crate::sim::context::Context;
+use crate::sim::event_queue::Timer;
 use crate::sim::message::Message;
 use crate::sim::node::{ClientId, LockValue, ServerId, Token};
 use crate::sim::scenario::Job;
-use crate::sim::service::Protocol as Rules;
+use crate::sim::service::Protocol;
 use crate::sim::setup::Setup;
 use crate::sim::time::{Duration, Time};
 
 /// What the protocol with the lock service has found out.
-pub enum News {
+pub enum LockEvent {
     Acquired {
         token: Option<Token>,
         value: Option<LockValue>,
@@ -39,51 +39,51 @@ pub enum News {
 
 /// The client's side of the protocol with the lock service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Protocol {
+pub enum LockClient {
     Sessions(SessionLock),
     Keys(KeyLock),
 }
 
-impl Protocol {
+impl LockClient {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, job: Job, setup: &Setup) -> Protocol {
+    pub fn new(id: ClientId, job: Job, setup: &Setup) -> LockClient {
         match setup.params().profile().protocol {
-            Rules::Sessions(rules) => {
-                Protocol::Sessions(SessionLock::new(id, job.renew, rules, setup))
+            Protocol::Sessions(rules) => {
+                LockClient::Sessions(SessionLock::new(id, job.renew, rules, setup))
             }
-            Rules::Keys(rules) => Protocol::Keys(KeyLock::new(id, job.renew, rules, setup)),
+            Protocol::Keys(rules) => LockClient::Keys(KeyLock::new(id, job.renew, rules, setup)),
         }
     }
 
     /// Asks for the lock, or whether the client's turn has come.
     pub fn ask(&mut self, context: &mut Context) {
         match self {
-            Protocol::Sessions(lock) => lock.ask(context),
-            Protocol::Keys(lock) => lock.ask(context),
+            LockClient::Sessions(lock) => lock.ask(context),
+            LockClient::Keys(lock) => lock.ask(context),
         }
     }
 
     /// Gives the lock back.
     pub fn release(&mut self, context: &mut Context) {
         match self {
-            Protocol::Sessions(lock) => lock.release(context),
-            Protocol::Keys(lock) => lock.release(context),
+            LockClient::Sessions(lock) => lock.release(context),
+            LockClient::Keys(lock) => lock.release(context),
         }
     }
 
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         match self {
-            Protocol::Sessions(lock) => lock.stop_renewing(),
-            Protocol::Keys(lock) => lock.stop_renewing(),
+            LockClient::Sessions(lock) => lock.stop_renewing(),
+            LockClient::Keys(lock) => lock.stop_renewing(),
         }
     }
 
     /// Handles a timer.
-    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<News> {
+    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         match self {
-            Protocol::Sessions(lock) => lock.on_timer(timer, context),
-            Protocol::Keys(lock) => lock.on_timer(timer, context),
+            LockClient::Sessions(lock) => lock.on_timer(timer, context),
+            LockClient::Keys(lock) => lock.on_timer(timer, context),
         }
     }
 
@@ -93,10 +93,10 @@ impl Protocol {
         from: ServerId,
         message: Message,
         context: &mut Context,
-    ) -> Option<News> {
+    ) -> Option<LockEvent> {
         match self {
-            Protocol::Sessions(lock) => lock.on_message(message, context),
-            Protocol::Keys(lock) => lock.on_message(from, message, context),
+            LockClient::Sessions(lock) => lock.on_message(message, context),
+            LockClient::Keys(lock) => lock.on_message(from, message, context),
         }
     }
 }

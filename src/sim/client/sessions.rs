@@ -1,9 +1,9 @@
 //! The client’s side of a lock with a queue: etcd, ZooKeeper and Chubby.
 
-use super::{ANSWER_TIMEOUT, News, answer_timeout};
-use crate::sim::agenda::Timer;
+use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
+use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::sim::service::{Connection, SessionRules};
@@ -11,7 +11,7 @@ use crate::sim::setup::Setup;
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Stage {
+enum SessionState {
     /// Wants a place in the queue.
     Asking,
     /// Has one, and waits to hear that its turn has come.
@@ -33,7 +33,7 @@ pub struct SessionLock {
     answer_timeout: Duration,
     /// Whether it goes on renewing once it holds the lock. While it waits it always does.
     renews: bool,
-    stage: Stage,
+    stage: SessionState,
     /// The token that came with the place in the queue.
     token: Option<Token>,
     /// When the question of the present stage is repeated, should no answer come.
@@ -66,7 +66,7 @@ impl SessionLock {
             lease: setup.granted_lease(),
             answer_timeout: answer_timeout(ANSWER_TIMEOUT, setup),
             renews,
-            stage: Stage::Asking,
+            stage: SessionState::Asking,
             token: None,
             repeat_at: None,
             alive_at: Time::ZERO,
@@ -86,12 +86,15 @@ impl SessionLock {
             return;
         }
         let request = match self.stage {
-            Stage::Asking => Request::Acquire(LockValue::default()),
-            Stage::Confirming => Request::Confirm(self.token),
-            Stage::Queued | Stage::Holding | Stage::Lost | Stage::Releasing => return,
+            SessionState::Asking => Request::Acquire(LockValue::default()),
+            SessionState::Confirming => Request::Confirm(self.token),
+            SessionState::Queued
+            | SessionState::Holding
+            | SessionState::Lost
+            | SessionState::Releasing => return,
         };
-        if self.stage == Stage::Asking && self.repeat_at.is_none() {
-            context.tell(Node::Client(self.id), EventKind::Asked);
+        if self.stage == SessionState::Asking && self.repeat_at.is_none() {
+            context.emit(Node::Client(self.id), EventKind::Asked);
         }
         self.repeat_at = Some(context.now + self.answer_timeout);
         context.set_timer(self.id, context.now + self.answer_timeout, Timer::Ask);
@@ -100,7 +103,7 @@ impl SessionLock {
 
     /// Gives the lock back, and the session with it.
     pub fn release(&mut self, context: &mut Context) {
-        self.stage = Stage::Releasing;
+        self.stage = SessionState::Releasing;
         self.renew_at = None;
         if self.reconnect_at.is_none() {
             context.set_timer(self.id, context.now + self.answer_timeout, Timer::RepeatRelease);
@@ -114,7 +117,7 @@ impl SessionLock {
     }
 
     /// Handles a timer.
-    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<News> {
+    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         let now = context.now;
         if self.is_silent(now) {
             return self.disconnect(context);
@@ -129,14 +132,14 @@ impl SessionLock {
                 self.renew(context);
                 None
             }
-            Timer::RepeatRelease if self.stage == Stage::Releasing => {
+            Timer::RepeatRelease if self.stage == SessionState::Releasing => {
                 self.release(context);
                 None
             }
             Timer::Doubt if self.renew_at.is_some() && !self.in_doubt => {
                 let is_due = self.doubt_at().is_some_and(|due| due <= now);
-                self.in_doubt = self.stage == Stage::Holding && is_due;
-                self.in_doubt.then_some(News::InDoubt)
+                self.in_doubt = self.stage == SessionState::Holding && is_due;
+                self.in_doubt.then_some(LockEvent::InDoubt)
             }
             Timer::GiveUp if self.renew_at.is_some() => {
                 if self.given_up_at() <= now {
@@ -150,7 +153,7 @@ impl SessionLock {
     }
 
     /// Handles what the service says.
-    pub fn on_message(&mut self, message: Message, context: &mut Context) -> Option<News> {
+    pub fn on_message(&mut self, message: Message, context: &mut Context) -> Option<LockEvent> {
         // Nothing is heard on a connection that is closed.
         if self.reconnect_at.is_some() {
             return None;
@@ -159,7 +162,7 @@ impl SessionLock {
             return self.disconnect(context);
         }
         match message {
-            Message::PredecessorGone if self.stage == Stage::Queued => {
+            Message::PredecessorGone if self.stage == SessionState::Queued => {
                 self.confirm(context);
                 None
             }
@@ -168,71 +171,78 @@ impl SessionLock {
         }
     }
 
-    fn on_reply(&mut self, reply: Reply, asked: Time, context: &mut Context) -> Option<News> {
+    fn on_reply(&mut self, reply: Reply, asked: Time, context: &mut Context) -> Option<LockEvent> {
         match (reply, self.stage) {
             // Chubby's library lets no call return while the client is in jeopardy: by then the
             // session may be over, and the lock with it.
-            (Reply::Granted(_), Stage::Queued) if self.alive_at + self.lease <= context.now => {
+            (Reply::Granted(_), SessionState::Queued)
+                if self.alive_at + self.lease <= context.now =>
+            {
                 self.confirm(context);
                 None
             }
-            (Reply::Granted(token), Stage::Asking | Stage::Queued | Stage::Confirming) => {
-                let waited = self.stage != Stage::Asking;
-                self.stage = Stage::Holding;
+            (
+                Reply::Granted(token),
+                SessionState::Asking | SessionState::Queued | SessionState::Confirming,
+            ) => {
+                let waited = self.stage != SessionState::Asking;
+                self.stage = SessionState::Holding;
                 self.held_since = context.now;
                 if !waited {
-                    self.hear(asked, context);
-                    self.plan_renewal(context);
+                    self.on_session_alive(asked, context);
+                    self.schedule_renewal(context);
                 } else if self.renew_at.is_some() {
                     self.renew(context);
                 }
-                Some(News::Acquired { token, value: None, until: self.alive_at + self.lease })
+                Some(LockEvent::Acquired { token, value: None, until: self.alive_at + self.lease })
             }
-            (Reply::Queued(token), Stage::Asking) => {
-                self.stage = Stage::Queued;
+            (Reply::Queued(token), SessionState::Asking) => {
+                self.stage = SessionState::Queued;
                 self.token = token;
-                self.hear(asked, context);
-                self.plan_renewal(context);
+                self.on_session_alive(asked, context);
+                self.schedule_renewal(context);
                 None
             }
-            (Reply::Queued(_), Stage::Confirming) => {
-                self.stage = Stage::Queued;
+            (Reply::Queued(_), SessionState::Confirming) => {
+                self.stage = SessionState::Queued;
                 None
             }
-            (Reply::Renewed { holds }, Stage::Queued | Stage::Confirming | Stage::Holding) => {
-                self.on_renewed(asked, holds, context)
-            }
-            (Reply::Lost, Stage::Queued | Stage::Confirming | Stage::Holding) => {
-                self.lose(false, context)
-            }
-            (Reply::Released, Stage::Releasing) => Some(News::Released),
+            (
+                Reply::Renewed { holds },
+                SessionState::Queued | SessionState::Confirming | SessionState::Holding,
+            ) => self.on_renewed(asked, holds, context),
+            (
+                Reply::Lost,
+                SessionState::Queued | SessionState::Confirming | SessionState::Holding,
+            ) => self.lose(false, context),
+            (Reply::Released, SessionState::Releasing) => Some(LockEvent::Released),
             _ => None,
         }
     }
 
-    fn on_renewed(&mut self, asked: Time, holds: bool, context: &mut Context) -> Option<News> {
-        self.hear(self.alive_at.max(asked), context);
+    fn on_renewed(&mut self, asked: Time, holds: bool, context: &mut Context) -> Option<LockEvent> {
+        self.on_session_alive(self.alive_at.max(asked), context);
         // The answer to an older renewal plans nothing, or there would be two at a time.
         if self.renewal_asked == Some(asked) {
-            self.plan_renewal(context);
+            self.schedule_renewal(context);
         }
         // A client that was out of touch for a moment may have missed that its turn has come.
-        if self.stage == Stage::Queued && holds {
+        if self.stage == SessionState::Queued && holds {
             self.confirm(context);
         }
         // A client that asked for the lock again when it was gone is in the queue once more.
-        if self.stage == Stage::Holding && !holds && asked >= self.held_since {
+        if self.stage == SessionState::Holding && !holds && asked >= self.held_since {
             return self.lose(false, context);
         }
         let until = self.alive_at + self.lease;
-        (self.stage == Stage::Holding).then_some(News::Extended { until })
+        (self.stage == SessionState::Holding).then_some(LockEvent::Extended { until })
     }
 
     /// The service has answered a request sent at `asked`, which prolonged the session.
-    fn hear(&mut self, asked: Time, context: &mut Context) {
+    fn on_session_alive(&mut self, asked: Time, context: &mut Context) {
         (self.alive_at, self.heard_at) = (asked, context.now);
         if std::mem::take(&mut self.in_doubt) {
-            context.tell(Node::Client(self.id), EventKind::BackInTouch);
+            context.emit(Node::Client(self.id), EventKind::BackInTouch);
         }
         if let Some(doubt) = self.doubt_at() {
             context.set_timer(self.id, doubt.max(context.now), Timer::Doubt);
@@ -263,7 +273,7 @@ impl SessionLock {
     }
 
     /// The connection is closed, by either end. A client that looks after it connects again.
-    fn disconnect(&mut self, context: &mut Context) -> Option<News> {
+    fn disconnect(&mut self, context: &mut Context) -> Option<LockEvent> {
         let Connection::Closed { reconnect } = self.rules.connection else {
             return None;
         };
@@ -271,9 +281,9 @@ impl SessionLock {
         let at = context.now + context.random.up_to(reconnect);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
-        let is_news = self.stage == Stage::Holding && !self.in_doubt;
+        let is_news = self.stage == SessionState::Holding && !self.in_doubt;
         self.in_doubt |= is_news;
-        is_news.then_some(News::InDoubt)
+        is_news.then_some(LockEvent::InDoubt)
     }
 
     /// Connects again, and says what it could not say meanwhile.
@@ -281,38 +291,40 @@ impl SessionLock {
         self.reconnect_at = None;
         self.connected_at = context.now;
         match self.stage {
-            Stage::Asking | Stage::Confirming => {
+            SessionState::Asking | SessionState::Confirming => {
                 self.repeat_at = Some(context.now);
                 self.ask(context);
             }
-            Stage::Queued | Stage::Holding => self.renew(context),
-            Stage::Releasing => self.release(context),
-            Stage::Lost => {}
+            SessionState::Queued | SessionState::Holding => self.renew(context),
+            SessionState::Releasing => self.release(context),
+            SessionState::Lost => {}
         }
     }
 
     /// The session is lost: the client is told so, or its library has `assumed` it.
-    fn lose(&mut self, assumed: bool, context: &mut Context) -> Option<News> {
+    fn lose(&mut self, assumed: bool, context: &mut Context) -> Option<LockEvent> {
         self.renew_at = None;
         match self.stage {
-            Stage::Holding => {
-                self.stage = Stage::Lost;
-                Some(News::Lost { assumed })
+            SessionState::Holding => {
+                self.stage = SessionState::Lost;
+                Some(LockEvent::Lost { assumed })
             }
             // A client that does not look for its own key goes on waiting for its turn. It sets up
             // its watch anew, since its turn may have come while it was out of touch.
-            Stage::Queued if !self.rules.rechecks => {
+            SessionState::Queued if !self.rules.rechecks => {
                 self.confirm(context);
                 None
             }
-            Stage::Confirming if !self.rules.rechecks => None,
-            Stage::Asking | Stage::Queued | Stage::Confirming => Some(News::SessionEnded),
-            Stage::Lost | Stage::Releasing => None,
+            SessionState::Confirming if !self.rules.rechecks => None,
+            SessionState::Asking | SessionState::Queued | SessionState::Confirming => {
+                Some(LockEvent::SessionEnded)
+            }
+            SessionState::Lost | SessionState::Releasing => None,
         }
     }
 
     fn confirm(&mut self, context: &mut Context) {
-        self.stage = Stage::Confirming;
+        self.stage = SessionState::Confirming;
         self.repeat_at = None;
         self.ask(context);
     }
@@ -329,8 +341,8 @@ impl SessionLock {
 
     /// Plans the next renewal: a third of the lease after the last one, as the clients of etcd
     /// and ZooKeeper do.
-    fn plan_renewal(&mut self, context: &mut Context) {
-        if self.stage == Stage::Holding && !self.renews {
+    fn schedule_renewal(&mut self, context: &mut Context) {
+        if self.stage == SessionState::Holding && !self.renews {
             self.renew_at = None;
             return;
         }

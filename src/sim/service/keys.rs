@@ -4,18 +4,18 @@
 //! its value. A single server is a majority of one.
 
 use super::profile::KeyRules;
-use crate::sim::agenda::Happening;
-use crate::sim::choice::{Care, ClockSetting, Extension};
+use crate::sim::choice::{ClockSetting, ReleaseMode, RenewMode};
 use crate::sim::clock::Clock;
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
+use crate::sim::event_queue::Scheduled;
 use crate::sim::fault::FaultKind;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Key {
+struct StoredKey {
     client: ClientId,
     value: LockValue,
     /// The first reading of the server's wall clock at which the key is gone.
@@ -25,7 +25,7 @@ struct Key {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Server {
     clock: Clock,
-    key: Option<Key>,
+    key: Option<StoredKey>,
     /// How many faults keep it down.
     down: u8,
 }
@@ -40,7 +40,7 @@ impl Server {
 /// What a single server knows.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Memory {
-    key: Option<Key>,
+    key: Option<StoredKey>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
 }
@@ -65,7 +65,7 @@ impl Replica {
     }
 
     /// The primary knows this from `now` on.
-    fn tell(&mut self, now: Time, memory: Memory) {
+    fn emit(&mut self, now: Time, memory: Memory) {
         self.knows(now);
         self.on_its_way.push((now + self.lag, memory));
     }
@@ -79,8 +79,8 @@ pub struct Keys {
     holder: Option<ClientId>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
-    release: Care,
-    extend: Extension,
+    release: ReleaseMode,
+    extend: RenewMode,
     replica: Option<Replica>,
     /// Old primaries that live on after a replica has taken their place, each with the client that
     /// still talks to it. They make no difference to anybody else.
@@ -123,7 +123,7 @@ impl Keys {
         else {
             return;
         };
-        let own = |key: &Key, value| key.client == client && key.value == value;
+        let own = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
             Request::Acquire(value) if server.key.is_none() => {
                 let token = self.next_token;
@@ -132,22 +132,22 @@ impl Keys {
                 Reply::Granted(token)
             }
             Request::Acquire(_) | Request::Confirm(_) => Reply::Refused,
-            Request::Renew(value) if server.key.is_none() && extend == Extension::Naive => {
+            Request::Renew(value) if server.key.is_none() && extend == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
                 Reply::Renewed { holds: true }
             }
             Request::Renew(value) => {
                 let gone = server.expiry(context.now, ttl);
-                let is_blind = extend == Extension::Blind;
+                let is_blind = extend == RenewMode::Blind;
                 match server.key.as_mut().filter(|key| own(key, value) || is_blind) {
                     Some(key) => {
                         key.gone = gone;
                         let owner = key.client;
                         if owner != client {
                             let prolonged = EventKind::Prolonged { client: owner, by: client };
-                            context.tell(Node::Server(to), prolonged);
+                            context.emit(Node::Server(to), prolonged);
                         }
-                        self.plan_check(to, context);
+                        self.schedule_check(to, context);
                         self.replicate(context);
                         Reply::Renewed { holds: true }
                     }
@@ -159,10 +159,10 @@ impl Keys {
                 let is_own = present.as_ref().is_some_and(|key| own(key, value));
                 if is_own {
                     self.key_gone(to, Ended::Released, context);
-                } else if present.is_some() && release == Care::Naive {
+                } else if present.is_some() && release == ReleaseMode::Naive {
                     self.key_gone(to, Ended::Deleted { by: client }, context);
                 } else if self.servers.len() == 1 {
-                    context.tell(Node::Server(to), EventKind::NothingToRelease { client });
+                    context.emit(Node::Server(to), EventKind::NothingToRelease { client });
                 }
                 Reply::Released
             }
@@ -197,7 +197,7 @@ impl Keys {
             }
         }
         self.check(id, context);
-        self.plan_check(id, context);
+        self.schedule_check(id, context);
     }
 
     /// A replica takes the place of the primary. It does not have the primary's faults, such as a
@@ -210,12 +210,12 @@ impl Keys {
         let known = replica.knows(context.now);
         // Another replica has heard as much, and goes on from there.
         replica.on_its_way.clear();
-        context.tell(Node::Server(PRIMARY), EventKind::Promoted { behind: replica.lag });
+        context.emit(Node::Server(PRIMARY), EventKind::Promoted { behind: replica.lag });
         server.clock = Clock::default();
         let was_down = std::mem::take(&mut server.down) > 0;
         // The old primary does not come back in the replica's place.
-        context.agenda.cancel(|what| match what {
-            Happening::FaultEnds(FaultKind::ServerCrash { server, .. }) => *server == PRIMARY,
+        context.event_queue.cancel(|what| match what {
+            Scheduled::FaultEnds(FaultKind::ServerCrash { server, .. }) => *server == PRIMARY,
             _ => false,
         });
         let key = known.key.filter(|key| key.gone > context.now);
@@ -225,7 +225,7 @@ impl Keys {
         self.next_token = known.next_token;
         self.remember(PRIMARY, key, context);
         if was_down {
-            context.tell(Node::Server(PRIMARY), EventKind::ServerUp);
+            context.emit(Node::Server(PRIMARY), EventKind::ServerUp);
         }
     }
 
@@ -234,35 +234,35 @@ impl Keys {
         let primary = Keys { replica: None, old_primaries: Vec::new(), ..self.clone() };
         self.promote_replica(context);
         let lives_on = EventKind::LivesOn { client, length };
-        context.tell(Node::Server(ServerId::FIRST), lives_on);
+        context.emit(Node::Server(ServerId::FIRST), lives_on);
         self.old_primaries.push((client, primary));
     }
 
     /// The primary that lived on for a client is gone.
-    pub fn unite(&mut self, client: ClientId, context: &mut Context) {
+    pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         if let Some(index) = self.old_primaries.iter().rposition(|(stays, _)| *stays == client) {
             self.old_primaries.remove(index);
-            context.tell(Node::Server(ServerId::FIRST), EventKind::SteppedDown { client });
+            context.emit(Node::Server(ServerId::FIRST), EventKind::SteppedDown { client });
         }
     }
 
     /// A server has this key from now on, though its client may have given it back.
-    fn remember(&mut self, id: ServerId, key: Option<Key>, context: &mut Context) {
+    fn remember(&mut self, id: ServerId, key: Option<StoredKey>, context: &mut Context) {
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = key;
         }
-        if let Some(Key { client, .. }) = key.filter(|_| self.holder.is_none()) {
+        if let Some(StoredKey { client, .. }) = key.filter(|_| self.holder.is_none()) {
             self.holder = Some(client);
-            context.tell(Node::Server(id), EventKind::Remembered { client });
+            context.emit(Node::Server(id), EventKind::Remembered { client });
         }
-        self.plan_check(id, context);
+        self.schedule_check(id, context);
     }
 
     /// Tells the replica, if there is one, what the primary knows now.
     fn replicate(&mut self, context: &Context) {
         let key = self.servers.first().and_then(|server| server.key);
         if let Some(replica) = &mut self.replica {
-            replica.tell(context.now, Memory { key, next_token: self.next_token });
+            replica.emit(context.now, Memory { key, next_token: self.next_token });
         }
     }
 
@@ -273,7 +273,7 @@ impl Keys {
         };
         server.down += 1;
         if server.down == 1 {
-            context.tell(Node::Server(id), EventKind::ServerDown { down });
+            context.emit(Node::Server(id), EventKind::ServerDown { down });
         }
         self.next_token = self.next_token.map(|_| Token::FIRST);
         self.key_gone(id, Ended::Forgotten, context);
@@ -284,13 +284,13 @@ impl Keys {
         if let Some(server) = self.servers.get_mut(id.index()).filter(|server| server.down > 0) {
             server.down -= 1;
             if server.down == 0 {
-                context.tell(Node::Server(id), EventKind::ServerUp);
+                context.emit(Node::Server(id), EventKind::ServerUp);
                 self.replicate(context);
             }
         }
     }
 
-    fn plan_check(&self, id: ServerId, context: &mut Context) {
+    fn schedule_check(&self, id: ServerId, context: &mut Context) {
         let server = self.servers.get(id.index());
         if let Some((server, key)) = server.and_then(|server| Some((server, server.key?))) {
             context.check_lease(id, key.client, server.clock.when(key.gone));
@@ -306,22 +306,23 @@ impl Keys {
         context: &mut Context,
     ) {
         if let Some(server) = self.servers.get_mut(id.index()) {
-            server.key = Some(Key { client, value, gone: server.expiry(context.now, self.ttl) });
+            server.key =
+                Some(StoredKey { client, value, gone: server.expiry(context.now, self.ttl) });
         }
-        self.plan_check(id, context);
+        self.schedule_check(id, context);
         self.replicate(context);
         if self.servers.len() > 1 {
-            context.tell(Node::Server(id), EventKind::KeySet { client, value });
+            context.emit(Node::Server(id), EventKind::KeySet { client, value });
         }
         if self.holder.is_none() && self.has_majority(client) {
             self.holder = Some(client);
-            context.tell(Node::Server(id), EventKind::Granted { client, token });
+            context.emit(Node::Server(id), EventKind::Granted { client, token });
         }
     }
 
     fn key_gone(&mut self, id: ServerId, why: Ended, context: &mut Context) {
         let key = self.servers.get_mut(id.index()).and_then(|server| server.key.take());
-        let Some(Key { client, .. }) = key else {
+        let Some(StoredKey { client, .. }) = key else {
             return;
         };
         // The replica still knows what a server forgets when it dies.
@@ -329,11 +330,11 @@ impl Keys {
             self.replicate(context);
         }
         if self.servers.len() > 1 {
-            context.tell(Node::Server(id), EventKind::KeyGone { client, why });
+            context.emit(Node::Server(id), EventKind::KeyGone { client, why });
         }
         if self.holder == Some(client) && !self.has_majority(client) {
             self.holder = None;
-            context.tell(Node::Server(id), EventKind::Ended { client, why });
+            context.emit(Node::Server(id), EventKind::Ended { client, why });
         }
     }
 

@@ -121,10 +121,10 @@ impl LockService {
     }
 
     /// The old primary that lived on for a client is gone.
-    pub fn unite(&mut self, client: ClientId, context: &mut Context) {
+    pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         match self {
             LockService::Sessions(_) => {}
-            LockService::Keys(keys) => keys.unite(client, context),
+            LockService::Keys(keys) => keys.heal_split_brain(client, context),
         }
     }
 

@@ -3,7 +3,7 @@
 //! There are no defaults, so a new service has to answer every question here. The compiler says
 //! which ones are open.
 
-use crate::sim::choice::{Care, Extension, choices};
+use crate::sim::choice::{ReleaseMode, RenewMode, choices};
 use crate::sim::time::{Duration, Time};
 
 /// The rules of a lock service, for the values of one run.
@@ -208,9 +208,9 @@ pub struct KeyRules {
     /// Whether each new holder increments a counter, for a token.
     pub counts: bool,
     /// Whose key a release deletes.
-    pub release: Care,
+    pub release: ReleaseMode,
     /// What a renewal does with a key that is not the client's own.
-    pub extend: Extension,
+    pub extend: RenewMode,
     /// How far the replica is behind, if there is one.
     pub lag: Option<Duration>,
 }

@@ -16,7 +16,7 @@
 //!   over (`restart=delayed`).
 
 use super::profile::{Failover, KeyRules, LeaseClock, Profile, Protocol, ServiceOption};
-use crate::sim::choice::{Care, Extension};
+use crate::sim::choice::{ReleaseMode, RenewMode};
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
 
@@ -30,8 +30,8 @@ pub fn profile(params: &Params) -> Profile {
             // A key that is not deleted ends by itself.
             insists: false,
             counts: false,
-            release: Care::Safe,
-            extend: Extension::Safe,
+            release: ReleaseMode::Safe,
+            extend: RenewMode::Safe,
             lag: None,
         }),
         servers: params.nodes,

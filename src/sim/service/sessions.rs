@@ -16,7 +16,7 @@ const ELECTION: Duration = Duration::from_secs(1);
 
 /// A client's place in the queue, which lives as long as its session.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Place {
+struct Session {
     client: ClientId,
     /// When the client asked for it.
     asked: Time,
@@ -35,7 +35,7 @@ pub struct Sessions {
     lease: Duration,
     /// The monotonic clock that sessions go by.
     clock: Clock,
-    queue: Vec<Place>,
+    queue: Vec<Session>,
     next_token: Token,
     /// Until when nobody gets the lock, by the clock of the service.
     held_back: Option<Time>,
@@ -88,7 +88,7 @@ impl Sessions {
             Request::Release(_) => {
                 let had = self.remove(client, Ended::Released, context);
                 if !had {
-                    context.tell(SERVICE, EventKind::NothingToRelease { client });
+                    context.emit(SERVICE, EventKind::NothingToRelease { client });
                 }
                 Some(Reply::Released)
             }
@@ -129,9 +129,9 @@ impl Sessions {
             ClockSetting::Slew => {
                 self.clock.slew(context.now, by, context.setup.params().slew);
                 for place in &self.queue {
-                    self.plan_check(place.client, place.deadline, context);
+                    self.schedule_check(place.client, place.deadline, context);
                 }
-                self.plan_end_of_delay(context);
+                self.schedule_end_of_delay(context);
             }
         }
     }
@@ -140,7 +140,7 @@ impl Sessions {
     pub fn lose_leader(&mut self, context: &mut Context) -> Duration {
         self.elections += 1;
         if self.elections == 1 {
-            context.tell(SERVICE, EventKind::LeaderLost);
+            context.emit(SERVICE, EventKind::LeaderLost);
             if let Connection::Closed { .. } = self.rules.connection {
                 for place in &self.queue {
                     context.send(SERVICE, Node::Client(place.client), Message::ConnectionClosed);
@@ -156,12 +156,12 @@ impl Sessions {
         if self.elections > 0 {
             return;
         }
-        context.tell(SERVICE, EventKind::LeaderElected);
+        context.emit(SERVICE, EventKind::LeaderElected);
         for index in 0..self.queue.len() {
             let client = self.queue[index].client;
             self.extend(client, self.rules.election_bonus, context);
         }
-        self.plan_end_of_delay(context);
+        self.schedule_end_of_delay(context);
         for (client, request, asked) in std::mem::take(&mut self.unheard) {
             self.request(client, request, asked, context);
         }
@@ -169,15 +169,15 @@ impl Sessions {
 
     /// Whether a client holds the lock with this token. Without a leader nobody can tell.
     pub fn vouches_for(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
-        let holds = |place: &Place| place.client == client && place.token == token;
+        let holds = |place: &Session| place.client == client && place.token == token;
         (self.elections == 0).then(|| self.holder().is_some_and(holds))
     }
 
-    fn holder(&self) -> Option<&Place> {
+    fn holder(&self) -> Option<&Session> {
         self.queue.first().filter(|_| self.held_back.is_none())
     }
 
-    fn place(&self, client: ClientId) -> Option<&Place> {
+    fn place(&self, client: ClientId) -> Option<&Session> {
         self.queue.iter().find(|place| place.client == client)
     }
 
@@ -193,12 +193,12 @@ impl Sessions {
                 token
             });
             let deadline = self.deadline(context);
-            self.queue.push(Place { client, asked, token, deadline, renewal_waits: None });
-            self.plan_check(client, deadline, context);
+            self.queue.push(Session { client, asked, token, deadline, renewal_waits: None });
+            self.schedule_check(client, deadline, context);
             if self.holder().is_some_and(|holder| holder.client == client) {
                 self.grant(context);
             } else {
-                context.tell(SERVICE, EventKind::Queued { client, token });
+                context.emit(SERVICE, EventKind::Queued { client, token });
             }
         }
         Some(self.standing(client))
@@ -259,17 +259,17 @@ impl Sessions {
         let deadline = self.deadline(context) + more;
         if let Some(place) = self.queue.iter_mut().find(|place| place.client == client) {
             place.deadline = deadline;
-            self.plan_check(client, deadline, context);
+            self.schedule_check(client, deadline, context);
         }
     }
 
     /// Has the service look at a session when it notices that its time is over.
-    fn plan_check(&self, client: ClientId, deadline: Time, context: &mut Context) {
+    fn schedule_check(&self, client: ClientId, deadline: Time, context: &mut Context) {
         let at = self.clock.when(self.rules.noticed(deadline));
         context.check_lease(ServerId::FIRST, client, at);
     }
 
-    fn plan_end_of_delay(&self, context: &mut Context) {
+    fn schedule_end_of_delay(&self, context: &mut Context) {
         if let Some(until) = self.held_back {
             context.check_lease(ServerId::FIRST, ClientId::A, self.clock.when(until));
         }
@@ -284,10 +284,10 @@ impl Sessions {
         let held = self.holder().is_some_and(|holder| holder.client == client);
         self.queue.remove(index);
         if held {
-            context.tell(SERVICE, EventKind::Ended { client, why });
+            context.emit(SERVICE, EventKind::Ended { client, why });
             self.pass_on(why, context);
         } else {
-            context.tell(SERVICE, EventKind::WaiterGone { client, why });
+            context.emit(SERVICE, EventKind::WaiterGone { client, why });
         }
         let before = index.checked_sub(1).and_then(|before| self.queue.get(before));
         if let Some(before) =
@@ -296,7 +296,7 @@ impl Sessions {
             self.watches.push((client, before.client));
         }
         if !self.rules.token_comes_with_grant {
-            self.tell_watchers(client, index, context);
+            self.notify_watchers(client, index, context);
         }
         true
     }
@@ -307,8 +307,8 @@ impl Sessions {
         if why == Ended::Expired && !delay.is_zero() {
             let until = self.clock.shows(context.now) + delay;
             self.held_back = Some(until);
-            context.tell(SERVICE, EventKind::HeldBack { until: self.clock.when(until) });
-            self.plan_end_of_delay(context);
+            context.emit(SERVICE, EventKind::HeldBack { until: self.clock.when(until) });
+            self.schedule_end_of_delay(context);
         } else {
             self.hand_over(context);
         }
@@ -338,11 +338,11 @@ impl Sessions {
             self.next_token = next.next();
         }
         let granted = EventKind::Granted { client: first.client, token: first.token };
-        context.tell(SERVICE, granted);
+        context.emit(SERVICE, granted);
     }
 
     /// Tells the client behind one that is gone, and those that watched it without a place.
-    fn tell_watchers(&mut self, gone: ClientId, index: usize, context: &mut Context) {
+    fn notify_watchers(&mut self, gone: ClientId, index: usize, context: &mut Context) {
         let behind = self.queue.get(index).map(|place| place.client);
         let watching = |&&(_, watched): &&(ClientId, ClientId)| watched == gone;
         let others: Vec<ClientId> =

@@ -6,11 +6,11 @@
 use std::hash::{Hash, Hasher};
 
 use super::World;
-use crate::sim::agenda::Happening;
 use crate::sim::choice::ClockSetting;
 use crate::sim::context::AFTERMATH;
 use crate::sim::event::Observer;
-use crate::sim::fault::{FaultKind, Way};
+use crate::sim::event_queue::Scheduled;
+use crate::sim::fault::{FaultKind, Route};
 use crate::sim::message::{Envelope, Message};
 use crate::sim::node::{Attempt, ClientId, Node};
 use crate::sim::time::{Duration, Time};
@@ -24,7 +24,7 @@ impl Hash for World {
         let World {
             setup: _,
             now,
-            agenda,
+            event_queue,
             faults,
             network,
             random,
@@ -33,14 +33,15 @@ impl Hash for World {
             clients,
             attempts,
         } = self;
-        (now, agenda, faults, network, random, service, storage, clients, attempts).hash(state);
+        (now, event_queue, faults, network, random, service, storage, clients, attempts)
+            .hash(state);
     }
 }
 
 impl World {
     /// When the next thing happens; never, if the run is over.
     pub fn next_at(&self) -> Option<Time> {
-        let at = self.agenda.next_at()?;
+        let at = self.event_queue.next_at()?;
         (at <= self.faults.horizon && !self.is_over()).then_some(at)
     }
 
@@ -49,11 +50,11 @@ impl World {
     pub fn may_concern(&self, is: impl Fn(Node) -> bool) -> bool {
         self.setup.params().latency.is_zero()
             || self.faults.are_to_come()
-            || self.agenda.has_next(|what| match *what {
-                Happening::FaultBegins(_) | Happening::FaultEnds(_) => true,
-                Happening::Arrives(envelope) => is(envelope.from) || is(envelope.to),
-                Happening::LeaseCheck(server, _) => is(Node::Server(server)),
-                Happening::ClientTimer(client, _) => is(Node::Client(client)),
+            || self.event_queue.has_next(|what| match *what {
+                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => true,
+                Scheduled::Arrives(envelope) => is(envelope.from) || is(envelope.to),
+                Scheduled::LeaseCheck(server, _) => is(Node::Server(server)),
+                Scheduled::ClientTimer(client, _) => is(Node::Client(client)),
             })
     }
 
@@ -95,10 +96,10 @@ impl World {
     ///
     /// The length of the fault stays open until [`World::settle`] sets it. Until then, the run goes
     /// on as if the fault lasted for as long as `kind` says.
-    pub fn strike(&mut self, at: Time, kind: FaultKind, observer: &mut dyn Observer) {
+    pub fn inject(&mut self, at: Time, kind: FaultKind, observer: &mut dyn Observer) {
         self.now = at;
         self.faults.horizon = self.faults.horizon.max(at + AFTERMATH);
-        self.bring_on(kind, observer);
+        self.inject_now(kind, observer);
     }
 
     /// When a fault that was [struck](World::strike) at `begun` will end, as things stand now.
@@ -107,15 +108,15 @@ impl World {
     pub fn end_of(&self, begun: Time, kind: FaultKind) -> Option<Time> {
         match kind {
             FaultKind::Pause { length, .. }
-            | FaultKind::Cut { length: Some(length), .. }
+            | FaultKind::Partition { length: Some(length), .. }
             | FaultKind::Split { length: Some(length), .. } => Some(begun + length),
             FaultKind::ServerCrash { down, .. } => down.map(|down| begun + down),
-            FaultKind::Delay { client, way: Way::ToStorage, by: Some(_) } => {
-                self.agenda.time_of(|what| is_write(client, what))
+            FaultKind::Delay { client, way: Route::ToStorage, by: Some(_) } => {
+                self.event_queue.time_of(|what| is_write(client, what))
             }
             FaultKind::Delay { .. }
             | FaultKind::Crash { .. }
-            | FaultKind::Cut { length: None, .. }
+            | FaultKind::Partition { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -128,19 +129,19 @@ impl World {
     pub fn settle(&mut self, begun: Time, kind: FaultKind, to: Time) -> Duration {
         let end = self.end_of(begun, kind).unwrap_or(to);
         match kind {
-            FaultKind::Delay { client, way: Way::ToStorage, by: Some(_) } => {
-                self.agenda.move_to(end, to, |what| is_write(client, what));
+            FaultKind::Delay { client, way: Route::ToStorage, by: Some(_) } => {
+                self.event_queue.move_to(end, to, |what| is_write(client, what));
             }
             FaultKind::Pause { .. }
             | FaultKind::Crash { .. }
             | FaultKind::Delay { .. }
-            | FaultKind::Cut { .. }
+            | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }
             | FaultKind::Failover
             | FaultKind::Split { .. } => {
-                self.agenda.move_to(end, to, |what| *what == Happening::FaultEnds(kind));
+                self.event_queue.move_to(end, to, |what| *what == Scheduled::FaultEnds(kind));
             }
         }
         let length = kind.length().saturating_sub(end.since(to));
@@ -150,15 +151,15 @@ impl World {
 }
 
 /// Whether this is the arrival of a client's write.
-fn is_write(client: ClientId, what: &Happening) -> bool {
+fn is_write(client: ClientId, what: &Scheduled) -> bool {
     match what {
-        Happening::Arrives(Envelope { message: Message::Write(write), .. }) => {
+        Scheduled::Arrives(Envelope { message: Message::Write(write), .. }) => {
             write.client == client
         }
-        Happening::Arrives(_)
-        | Happening::FaultBegins(_)
-        | Happening::FaultEnds(_)
-        | Happening::LeaseCheck(..)
-        | Happening::ClientTimer(..) => false,
+        Scheduled::Arrives(_)
+        | Scheduled::FaultBegins(_)
+        | Scheduled::FaultEnds(_)
+        | Scheduled::LeaseCheck(..)
+        | Scheduled::ClientTimer(..) => false,
     }
 }

@@ -16,7 +16,7 @@ impl FaultTimes {
     /// Runs a setup and notes when each of its faults begins.
     pub fn of(setup: Setup) -> FaultTimes {
         let faults = setup.faults();
-        let mut look = Look { begins: vec![None; faults.len()] };
+        let mut look = FaultObserver { begins: vec![None; faults.len()] };
         let mut world = World::new(setup);
         while world.step(&mut look) {}
         FaultTimes { setup, faults: faults.into_iter().zip(look.begins).collect() }
@@ -64,11 +64,11 @@ impl FaultTimes {
 }
 
 /// Notes when each fault of a run begins.
-struct Look {
+struct FaultObserver {
     begins: Vec<Option<Time>>,
 }
 
-impl Observer for Look {
+impl Observer for FaultObserver {
     fn observe(&mut self, _: Event) {}
 
     fn fault_begins(&mut self, number: usize, at: Time) {

@@ -1,6 +1,6 @@
 //! The faults that can be added to a run.
 
-use crate::sim::{ClientId, Direction, Duration, FaultKind, Params, ServerId, Setup, Way};
+use crate::sim::{ClientId, Direction, Duration, FaultKind, Params, Route, ServerId, Setup};
 
 /// How long a crashed server is gone, unless the reader chooses another length.
 const DOWN: Duration = Duration::from_secs(1);
@@ -24,11 +24,11 @@ pub(super) fn kinds(setup: &Setup, whose: Whose) -> Vec<FaultKind> {
             let mut kinds = vec![
                 FaultKind::Pause { client, length },
                 FaultKind::Crash { client },
-                FaultKind::Delay { client, way: Way::ToStorage, by: Some(length) },
-                FaultKind::Cut { client, server: None, length: Some(length) },
+                FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
+                FaultKind::Partition { client, server: None, length: Some(length) },
             ];
             if setup.servers() > 1 {
-                kinds.extend(servers().map(|server| FaultKind::Cut {
+                kinds.extend(servers().map(|server| FaultKind::Partition {
                     client,
                     server: Some(server),
                     length: Some(length),

@@ -3,8 +3,8 @@
 use super::fault_times::FaultTimes;
 use super::kinds::{Whose, kinds};
 use crate::sim::{
-    ClientId, Direction, Duration, Fault, FaultKind, Node, Params, ServerId, Setup, Start, Time,
-    Way,
+    ClientId, Direction, Duration, Fault, FaultKind, Node, Params, Route, ServerId, Setup, Start,
+    Time,
 };
 
 /// How long a new fault lasts.
@@ -83,13 +83,13 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
         length: length(&fault.kind),
         joint: match fault.kind {
             FaultKind::Jump { .. } | FaultKind::SetClock { .. } => "by",
-            FaultKind::Cut { length: None, .. }
+            FaultKind::Partition { length: None, .. }
             | FaultKind::ServerCrash { down: None, .. }
             | FaultKind::Split { length: None, .. } => "for good",
             FaultKind::Crash { .. } | FaultKind::Delay { by: None, .. } | FaultKind::Failover => "",
             FaultKind::Pause { .. }
             | FaultKind::Delay { .. }
-            | FaultKind::Cut { .. }
+            | FaultKind::Partition { .. }
             | FaultKind::ServerCrash { .. }
             | FaultKind::Split { .. } => "for",
         },
@@ -152,7 +152,7 @@ fn victim(kind: &FaultKind) -> Node {
         FaultKind::Pause { client, .. }
         | FaultKind::Crash { client }
         | FaultKind::Delay { client, .. }
-        | FaultKind::Cut { client, .. }
+        | FaultKind::Partition { client, .. }
         | FaultKind::SetClock { client, .. }
         | FaultKind::Split { client, .. } => Node::Client(client),
         FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => {
@@ -184,9 +184,9 @@ fn possible(who: Node, setup: &Setup) -> Vec<FaultKind> {
 fn delays(client: ClientId, setup: &Setup) -> Vec<FaultKind> {
     let several = ServerId::first(setup.servers()).filter(|_| setup.servers() > 1).map(Some);
     let ends = [None].into_iter().chain(several);
-    let ways = ends.flat_map(|end| [Way::ToService(end), Way::FromService(end)]);
-    let late = ways.chain([Way::FromStorage]).flat_map(|way| [(way, Some(ADDED)), (way, None)]);
-    let all = [(Way::ToStorage, None)].into_iter().chain(late);
+    let ways = ends.flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
+    let late = ways.chain([Route::FromStorage]).flat_map(|way| [(way, Some(ADDED)), (way, None)]);
+    let all = [(Route::ToStorage, None)].into_iter().chain(late);
     all.map(|(way, by)| FaultKind::Delay { client, way, by }).collect()
 }
 
@@ -197,8 +197,8 @@ fn phrase(kind: &FaultKind) -> String {
         FaultKind::Crash { .. } => "crashes".into(),
         FaultKind::Delay { way, by: Some(_), .. } => format!("has {} held up", message(*way)),
         FaultKind::Delay { way, by: None, .. } => format!("loses {} on the way", message(*way)),
-        FaultKind::Cut { server: None, .. } => "cannot reach the lock service".into(),
-        FaultKind::Cut { server: Some(server), .. } => {
+        FaultKind::Partition { server: None, .. } => "cannot reach the lock service".into(),
+        FaultKind::Partition { server: Some(server), .. } => {
             format!("cannot reach server {}", server.number())
         }
         FaultKind::Jump { .. } | FaultKind::SetClock { to: Direction::Ahead, .. } => {
@@ -212,16 +212,16 @@ fn phrase(kind: &FaultKind) -> String {
 }
 
 /// A message in words that follow "A loses", such as "its data".
-fn message(way: Way) -> String {
+fn message(way: Route) -> String {
     let end = |server: Option<ServerId>| match server {
         Some(server) => format!("server {}", server.number()),
         None => "the lock service".into(),
     };
     match way {
-        Way::ToStorage => "its data".into(),
-        Way::FromStorage => "an answer of the storage".into(),
-        Way::ToService(server) => format!("a message to {}", end(server)),
-        Way::FromService(server) => format!("an answer of {}", end(server)),
+        Route::ToStorage => "its data".into(),
+        Route::FromStorage => "an answer of the storage".into(),
+        Route::ToService(server) => format!("a message to {}", end(server)),
+        Route::FromService(server) => format!("an answer of {}", end(server)),
     }
 }
 
@@ -230,7 +230,7 @@ fn length(kind: &FaultKind) -> Option<Duration> {
         FaultKind::Pause { length, .. } => Some(length),
         FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => Some(by),
         FaultKind::Delay { by: length, .. }
-        | FaultKind::Cut { length, .. }
+        | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
         | FaultKind::Split { length, .. } => length,
         FaultKind::Crash { .. } | FaultKind::Failover => None,

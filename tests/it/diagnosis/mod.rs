@@ -1,7 +1,7 @@
 //! Tests of `src/diagnosis.rs`.
 
 use lock_simulator::diagnosis::{Harm, diagnose, suspects, without};
-use lock_simulator::sim::{EventKind, Headline, Outcome, ServiceKind, Trace};
+use lock_simulator::sim::{EventKind, Outcome, OutcomeClass, ServiceKind, Trace};
 
 use crate::support::{any_setups, link, linked, sample};
 
@@ -18,7 +18,7 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
             events.iter().any(|it| it.client() == Some(client) && it.kind == EventKind::Crashed)
         };
         if setup.clients().any(|client| !got(client) && !died(client)) || outcome.accepted == 0 {
-            assert!(outcome.headline() <= Headline::Stuck, "{}", link(&setup));
+            assert!(outcome.class() <= OutcomeClass::Stuck, "{}", link(&setup));
         }
     }
 }
@@ -34,7 +34,7 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
             assert!(finding.harm == Harm::NoProgress || !finding.victims.is_empty(), "{link}");
         }
         let Some(worst) = diagnosis.findings.first() else {
-            assert!(diagnosis.class >= Headline::Protected, "{link}");
+            assert!(diagnosis.class >= OutcomeClass::Protected, "{link}");
             continue;
         };
         for index in 0..worst.causes.len() {
@@ -51,7 +51,7 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
 fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
     for setup in sample(any_setups()).take(10_000) {
         let outcome = Outcome::of(setup);
-        assert!(!outcome.is_guarded || outcome.headline() >= Headline::Stuck, "{}", link(&setup));
+        assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&setup));
     }
 }
 
@@ -80,6 +80,6 @@ fn without_all_suspects_every_usual_run_is_safe() {
     for &service in ServiceKind::ALL {
         let setup =
             linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).setup;
-        assert_eq!(Outcome::of(without(&setup, &suspects(&setup))).headline(), Headline::Safe);
+        assert_eq!(Outcome::of(without(&setup, &suspects(&setup))).class(), OutcomeClass::Safe);
     }
 }

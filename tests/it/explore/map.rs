@@ -5,7 +5,7 @@ use lock_simulator::explore::map::{
     missing, step_from_key, summary,
 };
 use lock_simulator::link::{Details as _, Query};
-use lock_simulator::sim::{Duration, Headline, Outcome, Params, Setup};
+use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Params, Setup};
 
 fn params(link: &str) -> Params {
     let (query, notices) = Query::parse(link);
@@ -13,8 +13,8 @@ fn params(link: &str) -> Params {
     query.params
 }
 
-fn ends(params: Params) -> Headline {
-    Outcome::of(Setup::new(params).expect("possible")).headline()
+fn ends(params: Params) -> OutcomeClass {
+    Outcome::of(Setup::new(params).expect("possible")).class()
 }
 
 fn finished(link: &str, axes: &str, parts: u32) -> Map {
@@ -48,7 +48,7 @@ fn every_value_of_a_map_ends_as_its_run_does() {
                 let (one, other) = values(&map, across, up);
                 let run = map.params_at(one, other);
                 let outcome = Outcome::of(Setup::new(run).expect("possible"));
-                assert_eq!(map.headline(across, up), Some(outcome.headline()), "{link}: {one}");
+                assert_eq!(map.class(across, up), Some(outcome.class()), "{link}: {one}");
                 assert_eq!(map.stored(across, up), Some(outcome.stored), "{link}: {one}, {other}");
             }
         }
@@ -65,7 +65,7 @@ fn on_either_side_of_a_boundary_runs_end_differently() {
                 let at = |up| ends(map.params_at(map.across.value(across), up));
                 let before = pair[1].from.saturating_sub(Duration::from_millis(1));
                 let sides = (at(before), at(pair[1].from));
-                assert_eq!(sides, (pair[0].headline, pair[1].headline), "{link}: {pair:?}");
+                assert_eq!(sides, (pair[0].class, pair[1].class), "{link}: {pair:?}");
             }
         }
     }
@@ -92,9 +92,9 @@ fn the_map_shows_the_known_bands_of_a_pause() {
         let map = Map::new(params(link), Axes::ALL[0], 100);
         let mut cross = Cross::new(&map, map.params);
         while cross.advance(u64::MAX) {}
-        cross.up().iter().map(|boundary| boundary.headline).collect::<Vec<Headline>>()
+        cross.up().iter().map(|boundary| boundary.class).collect::<Vec<OutcomeClass>>()
     };
-    use Headline::{AtRisk, Corrupted, Protected, Safe};
+    use OutcomeClass::{AtRisk, Corrupted, Protected, Safe};
     assert_eq!(line(""), [Safe, AtRisk, Corrupted]);
     assert_eq!(line("storage=fencing"), [Safe, AtRisk, Corrupted, Protected]);
     assert_eq!(line("storage=fencing&mark=on"), [Safe, Protected]);
@@ -103,7 +103,7 @@ fn the_map_shows_the_known_bands_of_a_pause() {
     let (lease, pause) = (Duration::from_secs(5), Duration::from_secs(8));
     let place = (map.across.nearest(lease), map.up.nearest(pause));
     assert_eq!(values(&map, place.0, place.1), (lease, pause));
-    assert_eq!(map.headline(place.0, place.1), Some(Corrupted));
+    assert_eq!(map.class(place.0, place.1), Some(Corrupted));
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn a_line_without_a_boundary_is_put_into_words_too() {
     assert_eq!(lease, "With work of 0.5 s: nothing is lost with any lease from 0.5 s to 12.5 s.");
     // With a lease of 0.5 s, which is possible, this is corrupted: nothing is said of that.
     let short = "service=redis&scenario=normal&lease=";
-    assert_eq!(ends(params(&[short, "0.5"].concat())), Headline::Corrupted);
+    assert_eq!(ends(params(&[short, "0.5"].concat())), OutcomeClass::Corrupted);
     let [_, lease] = said(&[short, "120"].concat(), "lease.work");
     assert!(
         lease.starts_with("With work of 0.5 s: nothing is lost with any lease from "),
@@ -174,17 +174,17 @@ fn a_line_without_a_boundary_is_put_into_words_too() {
 #[test]
 fn a_map_names_only_the_ways_in_which_its_runs_end() {
     let fenced = finished("storage=fencing&mark=on", "lease.pause", 40);
-    for (headline, is_named) in [
-        (Headline::Safe, true),
-        (Headline::AtRisk, false),
-        (Headline::Protected, true),
-        (Headline::Corrupted, false),
+    for (class, is_named) in [
+        (OutcomeClass::Safe, true),
+        (OutcomeClass::AtRisk, false),
+        (OutcomeClass::Protected, true),
+        (OutcomeClass::Corrupted, false),
     ] {
         let says = summary(&fenced);
         assert_eq!(
-            says.contains(lock_simulator::show::words::class_meaning(headline)),
+            says.contains(lock_simulator::show::words::class_meaning(class)),
             is_named,
-            "{headline:?}: {says}"
+            "{class:?}: {says}"
         );
     }
     let normal = finished("scenario=normal&renew=on", "lease.work", 40);

@@ -1,7 +1,9 @@
 //! What searches find, and what they do not.
 
 use crate::support::{seconds, services_and_policies, with_tokens};
-use lock_simulator::explore::search::{Badness, Bounds, Findings, Kinds, Progress, Search, Table};
+use lock_simulator::explore::search::{
+    Bounds, Findings, Kinds, Search, SearchProgress, SearchTable, Violation,
+};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Outcome, Params, Policy, Renewal, ServiceKind, Setup};
 
@@ -92,8 +94,11 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
                 continue;
             }
             let outcome = Outcome::of(setup);
-            for bad in Badness::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
-                let mut search = Search::new(&setup, Bounds { bad, most: 1, kinds: kinds(kind) });
+            for bad in Violation::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+                let mut search = Search::new(
+                    &setup,
+                    Bounds { violation: bad, max_faults: 1, kinds: kinds(kind) },
+                );
                 while search.advance(100)
                     && search.findings().counterexample.is_none()
                     && search.findings().states < 400_000
@@ -125,9 +130,9 @@ fn with_fencing_an_update_can_be_lost_and_with_marked_reads_none() {
         let run = search(fenced, bounds).counterexample.expect("there is such a run");
         assert_eq!(run.faults.iter().count(), 1, "{service:?}");
         assert!(replayed(run).lost_updates > 0, "{service:?}");
-        let marked = Params { mark: true, ..fenced };
+        let marked = Params { fence_reads: true, ..fenced };
         assert_eq!(search(marked, bounds).counterexample, None, "{service:?}");
-        let two = Bounds { most: 2, kinds: kinds("pause.delay"), ..bounds };
+        let two = Bounds { max_faults: 2, kinds: kinds("pause.delay"), ..bounds };
         assert_eq!(search(quick(marked), two).counterexample, None, "{service:?}");
     }
 }
@@ -138,7 +143,7 @@ fn a_conditional_write_loses_no_update_with_any_service() {
         let params = Params { service, storage: Policy::Conditional, ..Params::default() };
         let bounds = Bounds::default();
         assert_eq!(search(params, bounds).counterexample, None, "{service:?}");
-        let two = Bounds { most: 2, kinds: kinds("pause.delay"), ..bounds };
+        let two = Bounds { max_faults: 2, kinds: kinds("pause.delay"), ..bounds };
         assert_eq!(search(quick(params), two).counterexample, None, "{service:?}");
     }
 }
@@ -151,7 +156,7 @@ fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
         let run = found.counterexample.expect("there is such a run");
         let added = run.faults.iter().count() - base.faults.iter().count();
         assert_eq!(added, jumps, "{cuts}");
-        assert!(!replayed(run).double.is_zero(), "{cuts}");
+        assert!(!replayed(run).lease_overlap.is_zero(), "{cuts}");
     }
 }
 
@@ -160,7 +165,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
     let cut = "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0";
     let wanted = bounds("double:1:restart");
     let run = search(linked(cut), wanted).counterexample.expect("there is such a run");
-    assert!(!replayed(run).double.is_zero());
+    assert!(!replayed(run).lease_overlap.is_zero());
     let delayed = linked(&[cut, "&restart=delayed"].concat());
     assert_eq!(search(delayed, wanted).counterexample, None);
     let told = wanted.in_words(&Setup::new(delayed).expect("it is possible"));
@@ -177,7 +182,7 @@ fn only_one_client_may_rely_on_the_lock_unless_a_server_forgets_or_a_clock_is_wr
         let plain = Params { service, ..Params::default() };
         for params in [
             Params { renew: Renewal::On, ..plain },
-            Params { renew: Renewal::On, obey: true, ..plain },
+            Params { renew: Renewal::On, abort_on_lease_loss: true, ..plain },
             Params { clients: 3, ..plain },
         ] {
             assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
@@ -207,7 +212,7 @@ fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
         (ServiceKind::Redlock, "pause.delay"),
     ] {
         let plain = quick(Params { service, ..Params::default() });
-        let renews = Params { renew: Renewal::On, obey: true, ..plain };
+        let renews = Params { renew: Renewal::On, abort_on_lease_loss: true, ..plain };
         for (params, kinds) in [(plain, kinds), (renews, "pause.delay")] {
             let wanted = bounds(&format!("double:2:{kinds}"));
             assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
@@ -219,7 +224,7 @@ fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
 fn a_naive_release_lets_two_clients_rely_on_the_lock_at_once() {
     let base = linked("service=redis&release=naive&clients=3&scenario=custom");
     let run = search(base, bounds("double:1:pause")).counterexample.expect("there is such a run");
-    assert!(!replayed(run).double.is_zero());
+    assert!(!replayed(run).lease_overlap.is_zero());
 }
 
 #[test]
@@ -261,7 +266,7 @@ fn progress_rises_all_the_way_and_is_not_far_ahead_of_the_work() {
     let mut search = Search::new(&setup, bounds("overwritten:1"));
     let (mut last, mut at_a_third) = (0.0, None);
     while search.advance(20) {
-        let Progress { faults, part, .. } = search.progress();
+        let SearchProgress { faults, part, .. } = search.progress();
         assert!(faults == 0 || (last..=1.0).contains(&part), "{part} after {last}");
         last = part;
         if search.findings().states >= all / 3 {
@@ -392,7 +397,7 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
         let setup = Setup::new(linked(&link)).expect("it is possible");
         let wanted = bounds("late:4:delay");
         let search = Search::new(&setup, wanted);
-        assert_eq!(search.bounds().most, most);
+        assert_eq!(search.bounds().max_faults, most);
         assert!(wanted.in_words(&setup).starts_with(words), "{}", wanted.in_words(&setup));
         assert_eq!(search.bounds().in_words(&setup), wanted.in_words(&setup));
     }
@@ -401,7 +406,7 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
 #[test]
 fn the_table_has_a_search_for_every_storage_that_a_service_allows() {
     let setup = Setup::new(linked("renew=off")).expect("it is possible");
-    let mut table = Table::new(&setup, bounds("overwritten:1:delay"));
+    let mut table = SearchTable::new(&setup, bounds("overwritten:1:delay"));
     while table.advance(10_000) {}
     let cells = table.cells();
     assert_eq!(cells.len(), services_and_policies().count());

@@ -2,7 +2,7 @@
 
 use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{any_setups, link, linked, sample, search_bases};
-use lock_simulator::explore::search::{Badness, Bounds, Kinds, Search, base};
+use lock_simulator::explore::search::{Bounds, Kinds, Search, Violation, base};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{EventKind, Outcome, Params, Setup, Trace};
 
@@ -22,8 +22,8 @@ fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
     let link = Query::from(base).print();
     let setup = Setup::new(base).expect("the base is possible");
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
-    for bad in Badness::ALL.iter().copied() {
-        let bounds = Bounds { bad, most, kinds };
+    for bad in Violation::ALL.iter().copied() {
+        let bounds = Bounds { violation: bad, max_faults: most, kinds };
         let found = Search::new(&setup, bounds).finish();
         let smallest = found.counterexample.map(|params| {
             let outcome = Outcome::of(Setup::new(params).expect("what is found can be run"));
@@ -101,7 +101,7 @@ fn a_search_counts_as_many_schedules_as_there_are() {
         let base = small(link);
         let setup = Setup::new(base).expect("the base is possible");
         let kinds = Kinds::read("crash.jump.restart.failover", '.').expect("these are kinds");
-        let bounds = Bounds { bad: Badness::Late, most: 1, kinds };
+        let bounds = Bounds { violation: Violation::Late, max_faults: 1, kinds };
         let is_write = |kind: &EventKind| {
             matches!(kind, EventKind::WriteAccepted { .. } | EventKind::WriteRejected { .. })
         };
@@ -138,8 +138,10 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
     assert_eq!(retried.outcome.late_accepted, 1);
     for setup in sample(any_setups()).take(10_000).chain([retried.setup]) {
         let outcome = Outcome::of(base(&setup));
-        for &bad in Badness::ALL {
-            let found = Search::new(&setup, Bounds { bad, most: 0, kinds: Kinds::ALL }).finish();
+        for &bad in Violation::ALL {
+            let found =
+                Search::new(&setup, Bounds { violation: bad, max_faults: 0, kinds: Kinds::ALL })
+                    .finish();
             assert_eq!(
                 found.counterexample.is_some(),
                 bad.is_in(&outcome),

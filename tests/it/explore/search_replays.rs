@@ -3,7 +3,9 @@
 use std::cell::Cell;
 
 use crate::support::{custom_setups, setups};
-use lock_simulator::explore::search::{Badness, Bounds, Kinds, Scope, Search, SearchedFault, base};
+use lock_simulator::explore::search::{
+    Bounds, Kinds, Scope, Search, SearchedFault, Violation, base,
+};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Direction, Fault, FaultKind, Outcome, Params, ServiceKind, Setup};
 use proptest::prelude::*;
@@ -20,11 +22,11 @@ fn any_kinds() -> impl Strategy<Value = Kinds> {
 
 prop_compose! {
     fn any_bounds()(
-        bad in proptest::sample::select(Badness::ALL),
+        bad in proptest::sample::select(Violation::ALL),
         most in 0..=3_u8,
         kinds in any_kinds(),
     ) -> Bounds {
-        Bounds { bad, most, kinds }
+        Bounds { violation: bad, max_faults: most, kinds }
     }
 }
 
@@ -36,7 +38,7 @@ fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), Tes
     let scope = Scope::new(setup, bounds);
     let own = scope.base().params().faults;
     let added = found.faults.iter().count() - own.iter().count();
-    prop_assert!(added <= usize::from(bounds.most));
+    prop_assert!(added <= usize::from(bounds.max_faults));
     prop_assert!(found.faults.iter().skip(added).eq(own.iter()), "those of the run stay");
     for Fault { kind, .. } in found.faults.iter().take(added) {
         let (wanted, is_possible) = match kind {
@@ -44,8 +46,8 @@ fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), Tes
             FaultKind::Crash { .. } => (SearchedFault::Crash, true),
             FaultKind::Delay { by: Some(by), .. } => (SearchedFault::Delay, *by <= scope.longest()),
             FaultKind::Delay { by: None, .. } => (SearchedFault::Lose, true),
-            FaultKind::Cut { length, .. } => {
-                (SearchedFault::Cut, length.is_none_or(|length| length <= scope.longest()))
+            FaultKind::Partition { length, .. } => {
+                (SearchedFault::Partition, length.is_none_or(|length| length <= scope.longest()))
             }
             FaultKind::Jump { by, .. } => (SearchedFault::Jump, scope.jumps().contains(by)),
             FaultKind::ServerCrash { down, .. } => {
@@ -80,7 +82,11 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
         }
         let (query, notices) = Query::parse(&link);
         prop_assert!(notices.is_empty(), "{link}: {notices:?}");
-        prop_assert!(bounds.bad.is_in(&Outcome::of(query.setup())), "{} {link}", bounds.print());
+        prop_assert!(
+            bounds.violation.is_in(&Outcome::of(query.setup())),
+            "{} {link}",
+            bounds.print()
+        );
         assert_within(bounds, &setup, params)
     });
     if let Err(failure) = outcome {

@@ -3,7 +3,7 @@
 use crate::support::model;
 
 use crate::support::{search_bases, seconds, services_and_policies};
-use lock_simulator::explore::search::{Badness, Bounds, Kinds, Search};
+use lock_simulator::explore::search::{Bounds, Kinds, Search, Violation};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Params, Scenario, Setup};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
@@ -29,8 +29,8 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         let quick = Params { lease: seconds(2), work: Duration::ZERO, nodes: 3, ..params };
         let setup =
             Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
-        for bad in Badness::ALL.iter().copied() {
-            assert_agree(setup, Bounds { bad, most: 1, kinds: Kinds::ALL });
+        for bad in Violation::ALL.iter().copied() {
+            assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
 }
@@ -46,8 +46,8 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
     ] {
         let kinds = Kinds::read(kinds, '.').expect("these are kinds");
-        for bad in Badness::ALL.iter().copied() {
-            assert_agree(linked(link), Bounds { bad, most: 2, kinds });
+        for bad in Violation::ALL.iter().copied() {
+            assert_agree(linked(link), Bounds { violation: bad, max_faults: 2, kinds });
         }
     }
 }
@@ -67,7 +67,7 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (setup, &bad) in search_bases().take(40).zip(Badness::ALL.iter().cycle()) {
-        assert_agree(setup, Bounds { bad, most: 1, kinds: Kinds::ALL });
+    for (setup, &bad) in search_bases().take(40).zip(Violation::ALL.iter().cycle()) {
+        assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
     }
 }

@@ -6,7 +6,7 @@ use crate::support::{
 };
 use lock_simulator::link::Query;
 use lock_simulator::show::words;
-use lock_simulator::sim::{Ended, EventKind, Headline, ServiceKind, Trace};
+use lock_simulator::sim::{Ended, EventKind, OutcomeClass, ServiceKind, Trace};
 
 /// The steps of a run whose text contains `part`.
 fn steps(trace: &Trace, part: &str) -> Vec<String> {
@@ -20,7 +20,7 @@ fn jitter_keeps_nobody_from_a_lock_of_redlock() {
         for seed in 0..100 {
             let link = format!("service=redlock&scenario=normal&jitter={jitter}&seed={seed}");
             let trace = linked(&link);
-            assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{link}");
+            assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{link}");
             assert!(acquired(&trace, A).0 < at(0) + most, "{link}: {}", acquired(&trace, A).0);
         }
     }
@@ -61,7 +61,7 @@ fn a_replica_has_heard_of_a_lock_that_was_renewed_ten_seconds_ago() {
                 &faults=failover:service:work~20";
     let trace = linked(link);
     assert_eq!(steps(&trace, "It knows of A’s lock.").len(), 1);
-    assert_eq!(ending(&trace), (Some(B), Headline::Safe));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe));
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
     // Tokens do not fall, and no rightful write is refused.
     let trace = linked(&[link, "&token=incr&storage=fencing"].concat());
@@ -92,9 +92,9 @@ fn a_replica_misses_changes_that_are_newer_than_its_lag() {
 #[test]
 fn slewing_does_harm_if_the_clock_runs_fast_enough() {
     let link = "service=redis&scenario=clock-jump&clock=slew&lease=30&work=29";
-    assert_eq!(linked(link).outcome.headline(), Headline::Safe);
+    assert_eq!(linked(link).outcome.class(), OutcomeClass::Safe);
     let fast = linked(&[link, "&slew=83333"].concat());
-    assert_eq!(fast.outcome.headline(), Headline::Corrupted);
+    assert_eq!(fast.outcome.class(), OutcomeClass::Corrupted);
     let said = crate::support::said(&fast);
     assert!(said.contains("ran 83,333 ppm too fast"));
 }
@@ -135,7 +135,7 @@ fn a_client_of_zookeeper_that_wakes_up_does_not_renew_at_once() {
     // Its session ends 0.37 s after it wakes, and it connects again within a second.
     let lost = (0..300).filter(|seed| {
         let link = format!("service=zookeeper&renew=on&work=4&pause=5.3&seed={seed}");
-        linked(&link).outcome.headline() != Headline::Safe
+        linked(&link).outcome.class() != OutcomeClass::Safe
     });
     let lost = lost.count();
     // 195 of 300 are expected. A difference of more than 25 has a probability of 0.3 %.
@@ -147,13 +147,13 @@ fn work_that_outlasts_the_lease_loses_data_only_where_nobody_renews() {
     for &service in ServiceKind::ALL {
         let trace = linked(&format!("service={}&scenario=overrun", service.word()));
         let expected = match service {
-            ServiceKind::Etcd | ServiceKind::ZooKeeper | ServiceKind::Chubby => Headline::Safe,
-            ServiceKind::Redis | ServiceKind::Redlock => Headline::Corrupted,
+            ServiceKind::Etcd | ServiceKind::ZooKeeper | ServiceKind::Chubby => OutcomeClass::Safe,
+            ServiceKind::Redis | ServiceKind::Redlock => OutcomeClass::Corrupted,
         };
-        assert_eq!(trace.outcome.headline(), expected, "{service:?}");
+        assert_eq!(trace.outcome.class(), expected, "{service:?}");
         // In `delay` renewals stop at the write, or the holder would keep the lock until its write is answered.
         let delayed = linked(&format!("service={}&scenario=delay", service.word()));
-        assert_eq!(delayed.outcome.headline(), Headline::Corrupted, "{service:?}");
+        assert_eq!(delayed.outcome.class(), OutcomeClass::Corrupted, "{service:?}");
     }
     let said = words::renewal_meaning(&Query::parse("scenario=delay").0.params);
     assert!(said.contains("would keep the lock"), "{said}");
@@ -182,9 +182,9 @@ fn chubby_does_not_vouch_for_a_sequencer_while_it_answers_nobody() {
 fn a_server_that_has_lost_its_memory_stays_away_in_a_custom_run_too() {
     let link = "service=redlock&scenario=custom\
                 &faults=cut:A-redis4:0,cut:A-redis5:0,crash:redis3:acquired:0.1";
-    assert_eq!(linked(link).outcome.headline(), Headline::Corrupted);
+    assert_eq!(linked(link).outcome.class(), OutcomeClass::Corrupted);
     let delayed = linked(&[link, "&restart=delayed"].concat());
-    assert_eq!(delayed.outcome.headline(), Headline::Safe);
+    assert_eq!(delayed.outcome.class(), OutcomeClass::Safe);
     assert!(has(&delayed, |kind| kind == EventKind::ServerDown { down: Some(seconds(6)) }));
 }
 
@@ -206,7 +206,11 @@ fn a_client_that_has_lost_its_place_and_stands_in_the_queue_again_may_not_rely_o
         let trace = linked(&format!(
             "service={service}&scenario=custom&work=6&faults=failover:service:0,pause:A:0.1:8"
         ));
-        assert!(trace.outcome.double.is_zero(), "{service}: {}", trace.outcome.double);
+        assert!(
+            trace.outcome.lease_overlap.is_zero(),
+            "{service}: {}",
+            trace.outcome.lease_overlap
+        );
     }
 }
 
@@ -248,9 +252,9 @@ fn renewals_are_not_praised_or_blamed_where_there_are_none() {
 fn a_client_that_renews_the_key_of_another_takes_it_for_its_own() {
     let link = "service=redis&renew=on&pause=5.2&work=3&storage=conditional";
     let careful = linked(link);
-    assert!(careful.outcome.double.is_zero());
+    assert!(careful.outcome.lease_overlap.is_zero());
     let blind = linked(&[link, "&extend=blind"].concat());
-    assert!(blind.outcome.double > seconds(1), "{}", blind.outcome.double);
+    assert!(blind.outcome.lease_overlap > seconds(1), "{}", blind.outcome.lease_overlap);
     let told = "A renews the key without looking whose it is. It is B’s.";
     assert!(!steps(&blind, told).is_empty(), "{}", words::log_text(&blind));
     assert!(said(&[link, "&extend=blind"].concat()).contains("A renewed B’s key as its own"));

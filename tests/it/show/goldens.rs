@@ -10,8 +10,7 @@ use serde_json::{Value, json};
 
 /// A run as a person can read it: the verdict, the log, and every event with its details.
 fn as_text(trace: &Trace) -> String {
-    let mut text =
-        format!("{}: {}\n", trace.outcome.headline().word(), crate::support::said(trace));
+    let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
     text += &Scene::new(trace.setup, None).spoken();
     text += &format!("\n\n{}\n", words::log_text(trace));

@@ -2,7 +2,7 @@
 
 use lock_simulator::link::schema::WORK;
 use lock_simulator::show::{Run, Scene, export, next, phrases, words};
-use lock_simulator::sim::{Event, EventKind, Headline, Outcome, SpanKind, Trace};
+use lock_simulator::sim::{Event, EventKind, Outcome, OutcomeClass, SpanKind, Trace};
 
 use crate::support::{any_setups, link, linked, overlap, said, sample, spans_of};
 
@@ -189,10 +189,10 @@ fn statements_that_were_once_false_are_true() {
         ("scenario=normal&work=300&clients=3", "Nothing is lost. All three are saved."),
     ]);
     let checked = linked("service=redis&work=7&scenario=normal&storage=conditional");
-    assert_eq!(checked.outcome.headline(), Headline::Protected);
+    assert_eq!(checked.outcome.class(), OutcomeClass::Protected);
     // A is late, but it reads B's data first.
     let late = linked("scenario=custom&faults=pause:A:0.03:8");
-    assert_eq!((late.outcome.overwritten, late.outcome.headline()), (1, Headline::AtRisk));
+    assert_eq!((late.outcome.overwritten, late.outcome.class()), (1, OutcomeClass::AtRisk));
 }
 
 #[test]
@@ -209,7 +209,7 @@ fn a_library_that_is_cut_off_assumes_the_loss_and_does_not_hear_of_it() {
 #[test]
 fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
     let trace = linked("service=zookeeper&scenario=delay&lease=40&pause=12&work=40");
-    assert_eq!(trace.outcome.headline(), Headline::Safe);
+    assert_eq!(trace.outcome.class(), OutcomeClass::Safe);
     assert!(
         words::log_text(&trace).contains("It blocks until the answer comes, so its renewals stop.")
     );
@@ -270,13 +270,13 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
                 serde_json::from_str(&export::json(&trace, "")).expect("JSON");
             // The table and the map judge without a trace.
             let (class, page) =
-                (Outcome::of(setup).headline(), lock_simulator::show::verdict(&Run::new(trace)));
+                (Outcome::of(setup).class(), lock_simulator::show::verdict(&Run::new(trace)));
             assert_eq!(json["outcome"]["headline"], class.word());
             assert_eq!(
                 json["verdict"],
                 serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
             );
-            assert_eq!(page.is_bad, class == Headline::Corrupted);
+            assert_eq!(page.is_bad, class == OutcomeClass::Corrupted);
         }
     }
 }

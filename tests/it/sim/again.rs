@@ -2,7 +2,7 @@
 
 use crate::support::{A, B, ending, fates, linked};
 use lock_simulator::show::{Run, Story, verdict};
-use lock_simulator::sim::{EventKind, Headline, ServiceKind, Token, Trace};
+use lock_simulator::sim::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
 
 /// How often clients begin again in a run.
 fn fresh_starts(trace: &Trace) -> usize {
@@ -13,7 +13,7 @@ fn fresh_starts(trace: &Trace) -> usize {
 fn a_client_whose_write_is_refused_begins_again_with_a_new_token() {
     let trace = linked("storage=fencing&again=on");
     assert_eq!(fates(&trace), [(B, true), (A, false), (A, true)]);
-    assert_eq!((ending(&trace), fresh_starts(&trace)), ((Some(A), Headline::Protected), 1));
+    assert_eq!((ending(&trace), fresh_starts(&trace)), ((Some(A), OutcomeClass::Protected), 1));
     let tokens = crate::support::writes(&trace).into_iter().filter_map(|(write, _)| write.token);
     assert!(tokens.eq([34, 33, 35].map(Token::from)));
 }
@@ -21,9 +21,9 @@ fn a_client_whose_write_is_refused_begins_again_with_a_new_token() {
 #[test]
 fn a_client_that_loses_its_session_while_it_waits_stands_in_the_queue_once_more() {
     let link = "scenario=custom&work=30&faults=cut:B-service:1:20";
-    assert_eq!(ending(&linked(link)).1, Headline::Stuck);
+    assert_eq!(ending(&linked(link)).1, OutcomeClass::Stuck);
     let again = linked(&[link, "&again=on"].concat());
-    assert_eq!((fates(&again), ending(&again).1), (vec![(A, true), (B, true)], Headline::Safe));
+    assert_eq!((fates(&again), ending(&again).1), (vec![(A, true), (B, true)], OutcomeClass::Safe));
 }
 
 #[test]

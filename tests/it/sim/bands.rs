@@ -1,23 +1,24 @@
 //! How a run ends, by the length of its pause.
 
 use crate::support::{millis, run, with_tokens, with_values};
-use Headline::{AtRisk, Corrupted, Protected, Safe};
-use lock_simulator::sim::{Headline, Params, Policy, Renewal, ServiceKind};
+use OutcomeClass::{AtRisk, Corrupted, Protected, Safe};
+use lock_simulator::sim::{OutcomeClass, Params, Policy, Renewal, ServiceKind};
 
 /// The headlines for pauses from 0 to 9 s, each with the first pause in milliseconds that has it.
 /// Tries a pause every 10 ms. A does not renew its lease when it wakes up, so the lease alone
 /// decides.
-fn bands(service: ServiceKind, storage: Policy, mark: bool) -> Vec<(u64, Headline)> {
-    let headline = |pause| {
+fn bands(service: ServiceKind, storage: Policy, mark: bool) -> Vec<(u64, OutcomeClass)> {
+    let class = |pause| {
         let (pause, renew) = (millis(pause), Renewal::Off);
-        let params = Params { service, storage, mark, pause, renew, ..Params::default() };
-        run(params).outcome.headline()
+        let params =
+            Params { service, storage, fence_reads: mark, pause, renew, ..Params::default() };
+        run(params).outcome.class()
     };
-    let mut bands: Vec<(u64, Headline)> = Vec::new();
+    let mut bands: Vec<(u64, OutcomeClass)> = Vec::new();
     for pause in (0..=9_000).step_by(10) {
-        let headline = headline(pause);
-        if bands.last().is_none_or(|(_, last)| *last != headline) {
-            bands.push((pause, headline));
+        let class = class(pause);
+        if bands.last().is_none_or(|(_, last)| *last != class) {
+            bands.push((pause, class));
         }
     }
     bands
@@ -25,21 +26,22 @@ fn bands(service: ServiceKind, storage: Policy, mark: bool) -> Vec<(u64, Headlin
 
 /// The shortest of these pauses after which the late write is refused, if reads leave a mark.
 fn first_refusal(service: ServiceKind, storage: Policy) -> u64 {
-    let params = Params { service, storage, mark: true, renew: Renewal::Off, ..Params::default() };
+    let params =
+        Params { service, storage, fence_reads: true, renew: Renewal::Off, ..Params::default() };
     let is_refused =
         |&pause: &u64| run(Params { pause: millis(pause), ..params }).outcome.late_rejected > 0;
     (0..=9_000).step_by(10).find(is_refused).expect("a long pause is refused")
 }
 
-fn headlines(bands: &[(u64, Headline)]) -> Vec<Headline> {
-    bands.iter().map(|(_, headline)| *headline).collect()
+fn classes(bands: &[(u64, OutcomeClass)]) -> Vec<OutcomeClass> {
+    bands.iter().map(|(_, class)| *class).collect()
 }
 
 #[test]
 fn a_pause_is_safe_then_a_risk_and_then_an_update_is_lost() {
     for &service in ServiceKind::ALL {
         let any = bands(service, Policy::Any, false);
-        assert_eq!(headlines(&any), [Safe, AtRisk, Corrupted], "{service:?} {any:?}");
+        assert_eq!(classes(&any), [Safe, AtRisk, Corrupted], "{service:?} {any:?}");
         // A has done its first quarter of a second when it stops at 0.33 s, and has another
         // quarter left and its write to send: it is safe while it has 0.6 s left.
         assert!(any[1].0 >= 4_400, "{service:?} {any:?}");
@@ -51,10 +53,10 @@ fn fencing_helps_once_b_has_written_and_with_marks_once_b_has_read() {
     for &service in with_tokens() {
         let any = bands(service, Policy::Any, false);
         let fenced = bands(service, Policy::Fencing, false);
-        assert_eq!(headlines(&fenced), [Safe, AtRisk, Corrupted, Protected], "{service:?}");
+        assert_eq!(classes(&fenced), [Safe, AtRisk, Corrupted, Protected], "{service:?}");
         assert_eq!(fenced[..3], any[..], "{service:?}");
         let marked = bands(service, Policy::Fencing, true);
-        assert_eq!(headlines(&marked), [Safe, Protected], "{service:?} {marked:?}");
+        assert_eq!(classes(&marked), [Safe, Protected], "{service:?} {marked:?}");
         assert_eq!(marked[1].0, any[1].0, "{service:?}");
         assert_eq!(
             first_refusal(service, Policy::Fencing),
@@ -70,7 +72,7 @@ fn conditional_writes_never_lose_an_update() {
         let any = bands(service, Policy::Any, false);
         let conditional = bands(service, Policy::Conditional, false);
         // While A's late write comes before B's, it is accepted; B's then conflicts with it.
-        assert_eq!(headlines(&conditional), [Safe, Protected], "{service:?}");
+        assert_eq!(classes(&conditional), [Safe, Protected], "{service:?}");
         assert_eq!(conditional[1].0, any[1].0, "{service:?}");
     }
 }
@@ -80,7 +82,7 @@ fn with_lock_values_a_late_write_is_refused_from_the_read_of_the_next_holder_on(
     for &service in with_values() {
         let any = bands(service, Policy::Any, false);
         let value = bands(service, Policy::Value, false);
-        assert_eq!(headlines(&value), [Safe, Protected], "{service:?} {value:?}");
+        assert_eq!(classes(&value), [Safe, Protected], "{service:?} {value:?}");
         assert_eq!(
             (value[1].0, first_refusal(service, Policy::Value)),
             (any[1].0, any[2].0),

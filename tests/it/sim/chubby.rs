@@ -4,7 +4,7 @@ use crate::support::{
     A, B, acquired, arrived, at, ended, ending, fates, first, granted, has, linked, overlap,
     seconds, spans_of, when, writes,
 };
-use lock_simulator::sim::{Ended, EventKind, Headline, Refusal, SpanKind, Time, Token, Trace};
+use lock_simulator::sim::{Ended, EventKind, OutcomeClass, Refusal, SpanKind, Time, Token, Trace};
 
 /// Whether two clients ever hold the lock, or may rely on it, at the same time.
 fn two_holders(trace: &Trace) -> bool {
@@ -24,10 +24,10 @@ fn a_lock_delay_longer_than_the_rest_of_the_pause_makes_b_wait_until_a_has_writt
     assert!(held_back < late && late < until);
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
     assert!(!two_holders(&trace));
-    assert_eq!(trace.outcome.overlap, seconds(0));
+    assert_eq!(trace.outcome.belief_overlap, seconds(0));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (0, 0));
     // A had no lock any more when its write came, so only luck saved the data.
-    assert_eq!(ending(&trace), (Some(B), Headline::AtRisk));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::AtRisk));
     assert_eq!(writes(&trace)[1].0.base, writes(&trace)[0].0.base.next(), "B read what A wrote");
 }
 
@@ -40,7 +40,7 @@ fn chubby_refuses_a_late_write_that_the_latest_sequencer_seen_lets_through() {
     assert!(has(&checked, |kind| {
         matches!(kind, EventKind::WriteRejected { why: Refusal::Sequencer, .. })
     }));
-    assert_eq!(ending(&checked), (Some(B), Headline::Protected));
+    assert_eq!(ending(&checked), (Some(B), OutcomeClass::Protected));
     assert!(!two_holders(&checked));
 }
 
@@ -57,7 +57,7 @@ fn the_lock_delay_comes_on_top_of_the_lease_after_a_crash() {
     for (link, free) in [("", 5_020), ("&lockdelay=7.5", 12_520), ("&lockdelay=60", 65_020)] {
         let trace = linked(&["service=chubby&scenario=crash", link].concat());
         assert_eq!(granted(&trace, B), at(free), "{link}");
-        assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{link}");
+        assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{link}");
     }
 }
 
@@ -96,8 +96,8 @@ fn a_holder_out_of_touch_is_in_jeopardy_when_its_own_lease_is_over_before_the_ma
     );
     let obeys = linked("service=chubby&scenario=partition&obey=on");
     assert_eq!(fates(&obeys), [(B, true)]);
-    assert_eq!(ending(&obeys), (Some(B), Headline::Safe));
-    assert_eq!(obeys.outcome.overlap, seconds(0));
+    assert_eq!(ending(&obeys), (Some(B), OutcomeClass::Safe));
+    assert_eq!(obeys.outcome.belief_overlap, seconds(0));
 }
 
 /// A renews and works for 100 s, and cannot reach Chubby for `length` seconds of that.

@@ -1,9 +1,9 @@
 //! What the introduction to the subject claims, one claim after the other.
 
 use crate::support::{A, B, acquired, arrived, at, ending, fates, granted, linked, with_values};
-use Headline::{Corrupted, Protected, Safe};
+use OutcomeClass::{Corrupted, Protected, Safe};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{ClientId, Headline, Impossible, Policy, ServiceKind};
+use lock_simulator::sim::{ClientId, OutcomeClass, Policy, ServiceKind, SetupError};
 
 #[test]
 fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {
@@ -46,7 +46,7 @@ fn redlock_has_only_a_random_value_and_so_no_token() {
     assert!(said.contains("hands out no fencing token"), "{said}");
     assert_eq!(query.setup().params().storage, Policy::Any);
     let impossible = lock_simulator::sim::Setup::new(query.params);
-    assert_eq!(impossible.err(), Some(Impossible::NoTokens(ServiceKind::Redlock)));
+    assert_eq!(impossible.err(), Some(SetupError::NoTokens(ServiceKind::Redlock)));
     let values: Vec<_> = ["seed=0", "seed=1"]
         .iter()
         .map(|seed| crate::support::writes(&linked(&format!("service=redlock&{seed}")))[0].0.value)
@@ -93,7 +93,7 @@ fn a_storage_that_compares_versions_needs_no_token() {
 fn redis_loses_its_lock_together_with_its_only_server() {
     for link in ["scenario=failover", "scenario=custom&faults=crash:redis1:acquired:0.1"] {
         let trace = linked(&format!("service=redis&{link}"));
-        assert!(!trace.outcome.double.is_zero(), "{link}");
+        assert!(!trace.outcome.lease_overlap.is_zero(), "{link}");
         assert_eq!(ending(&trace), (Some(B), Corrupted), "{link}");
     }
 }
@@ -115,7 +115,7 @@ fn a_client_of_redlock_notices_a_delay_before_it_has_the_lock_and_none_after() {
     // A stops while the answers of the servers wait for it: it counts that time and tries again.
     let before = linked("service=redlock&scenario=custom&faults=pause:A:0.01:8");
     assert!(acquired(&before, A).0 > at(8_000));
-    assert_eq!(before.outcome.headline(), Safe);
+    assert_eq!(before.outcome.class(), Safe);
     let wrote: Vec<ClientId> = fates(&before).iter().map(|(client, _)| *client).collect();
     assert_eq!(wrote, [B, A]);
     // A pause after that look does as much harm as with any other lease.

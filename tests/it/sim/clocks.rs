@@ -5,7 +5,7 @@ use crate::support::{
     with_values,
 };
 use lock_simulator::sim::{
-    Duration, Ended, EventKind, GaveUp, Headline, Params, Ppm, Scenario, ServiceKind, Trace,
+    Duration, Ended, EventKind, GaveUp, OutcomeClass, Params, Ppm, Scenario, ServiceKind, Trace,
 };
 
 #[test]
@@ -14,7 +14,7 @@ fn when_the_clock_of_redis_jumps_its_key_is_gone_at_once_and_a_relies_on_it_stil
     let (learned, _, until) = acquired(&trace, A);
     assert_eq!(ended(&trace, A, Ended::Expired), learned);
     assert!(acquired(&trace, B).0 < until);
-    assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Corrupted));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
 }
 
@@ -40,8 +40,8 @@ fn a_clock_that_is_slewed_instead_does_no_harm() {
         );
         assert!(!has(&trace, |kind| matches!(kind, EventKind::Jumped { .. })), "{service:?}");
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
-        assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{service:?}");
-        assert_eq!(trace.outcome.double, Duration::ZERO, "{service:?}");
+        assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{service:?}");
+        assert_eq!(trace.outcome.lease_overlap, Duration::ZERO, "{service:?}");
     }
 }
 
@@ -56,14 +56,14 @@ fn a_lease_on_a_slewed_clock_ends_at_most_500_ppm_early() {
     let slewed = linked(&link("clock=slew&"));
     let early = at(5_021).since(ended(&slewed, A, Ended::Expired));
     assert!(millis(2) <= early && early <= millis(3), "{early}");
-    assert!(slewed.outcome.double <= millis(3));
+    assert!(slewed.outcome.lease_overlap <= millis(3));
     // Redlock has subtracted 52 ms from the lease for that.
     let trace = linked(
         "service=redlock&scenario=custom&clock=slew&faults=crash:A:work,jump:redis1:acquired:10,\
          jump:redis2:acquired:10,jump:redis3:acquired:10,jump:redis4:acquired:10",
     );
     assert!(acquired(&trace, A).2 < ended(&trace, A, Ended::Expired));
-    assert_eq!(trace.outcome.double, Duration::ZERO);
+    assert_eq!(trace.outcome.lease_overlap, Duration::ZERO);
 }
 
 #[test]
@@ -109,12 +109,16 @@ fn a_client_of_redis_whose_clock_is_set_back_thinks_that_its_old_lease_is_valid(
     };
     for &service in with_values() {
         let right = linked(&link(service.word(), ""));
-        assert_eq!((looks(&right), ending(&right).1), (Some(false), Headline::Safe), "{service:?}");
+        assert_eq!(
+            (looks(&right), ending(&right).1),
+            (Some(false), OutcomeClass::Safe),
+            "{service:?}"
+        );
         let wrong = linked(&link(service.word(), ",back:A:work:10"));
         assert_eq!(looks(&wrong), Some(true), "{service:?}");
-        assert_eq!(ending(&wrong), (Some(A), Headline::Corrupted), "{service:?}");
+        assert_eq!(ending(&wrong), (Some(A), OutcomeClass::Corrupted), "{service:?}");
         // The service is not at fault: it has not promised the lock to two clients at once.
-        assert_eq!(wrong.outcome.double, Duration::ZERO, "{service:?}");
+        assert_eq!(wrong.outcome.lease_overlap, Duration::ZERO, "{service:?}");
     }
     for &service in with_tokens() {
         let trace = linked(&link(service.word(), ",back:A:work:10"));

@@ -5,7 +5,7 @@ use crate::support::{
     said, seconds, spans_of, with_tokens,
 };
 use lock_simulator::sim::{
-    Ended, EventKind, Headline, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
+    Ended, EventKind, OutcomeClass, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
 };
 
 #[test]
@@ -25,7 +25,7 @@ fn a_failover_lengthens_the_lease_of_a_client_that_has_crashed() {
         assert_eq!(granted(&calm, B), at(without), "{service:?}");
         assert_eq!(granted(&failed, B), at(with), "{service:?}");
         for trace in [calm, failed] {
-            assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{service:?}");
+            assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{service:?}");
             assert_eq!(overlap(&spans_of(&trace, SpanKind::Truth)), None, "{service:?}");
         }
     }
@@ -64,7 +64,7 @@ fn what_was_asked_without_a_leader_is_answered_by_the_next_one() {
         assert!((elected..=elected + connects).contains(&released), "{service:?}: {released}");
         assert_eq!(granted(&trace, B), released, "{service:?}");
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
-        assert_eq!(trace.outcome.double, seconds(0), "{service:?}");
+        assert_eq!(trace.outcome.lease_overlap, seconds(0), "{service:?}");
         let said = said(&trace);
         assert!(said.contains("kept the lock through it"), "{said}");
     }
@@ -76,7 +76,7 @@ fn a_failover_of_redis_gives_the_lock_to_two_clients() {
     assert_eq!(ended(&trace, A, Ended::Forgotten), acquired(&trace, A).0);
     assert!(acquired(&trace, B).0 < acquired(&trace, A).2);
     assert!(overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
-    assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Corrupted));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
     let said = said(&trace);
     assert!(said.contains("failed over and forgot A’s lock"), "{said}");
@@ -91,7 +91,7 @@ fn after_a_failover_the_counter_of_redis_gives_both_clients_the_same_token() {
         assert_eq!(acquired(&trace, B).1, Some(Token::FIRST));
         // The storage lets both in, so fencing does not save A's update.
         assert_eq!(fates(&trace), [(A, true), (B, true)]);
-        assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
+        assert_eq!(ending(&trace), (Some(B), OutcomeClass::Corrupted));
         let said = said(&trace);
         assert!(said.contains("A and B got the same token, 33"), "{said}");
     }
@@ -103,7 +103,7 @@ fn a_restart_of_redis_without_its_memory_repeats_tokens_too() {
         "service=redis&scenario=custom&token=incr&storage=fencing&faults=crash:redis1:acquired:0.1",
     );
     assert_eq!([A, B].map(|client| acquired(&trace, client).1), [Some(Token::FIRST); 2]);
-    assert!(!trace.outcome.double.is_zero());
+    assert!(!trace.outcome.lease_overlap.is_zero());
 }
 
 #[test]
@@ -115,7 +115,7 @@ fn without_a_failover_tokens_from_a_counter_are_as_good_as_others() {
             Params { service, scenario, token, storage: Policy::Fencing, ..Params::default() };
         let trace = run(params);
         assert_eq!(fates(&trace), [(B, true), (A, false)], "{scenario:?}");
-        assert_eq!(ending(&trace), (Some(B), Headline::Protected), "{scenario:?}");
+        assert_eq!(ending(&trace), (Some(B), OutcomeClass::Protected), "{scenario:?}");
         assert_eq!(acquired(&trace, B).1, Some(Token::FIRST.next()), "{scenario:?}");
     }
 }
@@ -135,13 +135,13 @@ fn an_old_primary_of_redis_goes_on_renewing_a_lock_that_somebody_else_has_by_now
     let link =
         |faults: &str| format!("service=redis&scenario=custom&renew=on&work=9&faults={faults}");
     let calm = linked(&link("failover:service:2"));
-    assert_eq!(ending(&calm), (Some(B), Headline::Safe));
+    assert_eq!(ending(&calm), (Some(B), OutcomeClass::Safe));
     // The replica knows of the lock, but hears of no renewal.
     let split = linked(&link("split:A:2:20"));
     assert!(has(&split, |kind| kind == EventKind::LivesOn { client: A, length: Some(seconds(20)) }));
     assert!(granted(&split, B) < at(9_000), "A is still at work then");
-    assert!(split.outcome.double > seconds(1), "both may rely on the lock");
-    assert_eq!(ending(&split), (Some(B), Headline::Corrupted));
+    assert!(split.outcome.lease_overlap > seconds(1), "both may rely on the lock");
+    assert_eq!(ending(&split), (Some(B), OutcomeClass::Corrupted));
     assert_eq!(overlap(&spans_of(&split, SpanKind::Truth)), None);
     // Once the old primary is gone, A hears that its lock is lost.
     let short = linked(&link("split:A:2:5"));

@@ -6,7 +6,7 @@ use crate::support::{
     spans_of, when, with_tokens,
 };
 use lock_simulator::sim::{
-    ClientId, Ended, EventKind, GaveUp, Headline, ServiceKind, SpanKind, Time, Trace,
+    ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
 };
 
 /// A's pause ends while B holds the lock, and A gives back what it does not have any more.
@@ -99,7 +99,7 @@ fn a_waiter_that_is_stopped_until_its_own_session_ends_does_not_get_the_lock() {
         let told = when(&trace, B, EventKind::GaveUp { why: GaveUp::SessionEnded });
         assert!(gone < told && told < at(11_100), "{service:?}: {told}");
         assert_eq!(fates(&trace), [(A, true)], "{service:?}");
-        assert_eq!(ending(&trace), (Some(A), Headline::Stuck), "{service:?}");
+        assert_eq!(ending(&trace), (Some(A), OutcomeClass::Stuck), "{service:?}");
     }
 }
 
@@ -124,13 +124,13 @@ fn a_waiter_of_etcd_that_does_not_look_for_its_own_key_takes_a_lock_that_it_does
     assert!(!spans_of(&trace, SpanKind::Truth).iter().any(|span| span.client == B));
     let [b, third] = [B, c()].map(|client| acquired(&trace, client).0);
     assert!(b < granted(&trace, c()) + crate::support::seconds(1) && third > at(15_000));
-    assert!(!trace.outcome.overlap.is_zero());
-    assert!(trace.outcome.double.is_zero(), "B was promised nothing");
-    assert_eq!(trace.outcome.headline(), Headline::Corrupted);
+    assert!(!trace.outcome.belief_overlap.is_zero());
+    assert!(trace.outcome.lease_overlap.is_zero(), "B was promised nothing");
+    assert_eq!(trace.outcome.class(), OutcomeClass::Corrupted);
     assert_eq!(trace.outcome.lost_updates, 1);
     let looks = forgotten_waiter(ServiceKind::Etcd, "&clients=3");
     assert_eq!(fates(&looks), [(A, true), (c(), true)]);
-    assert_eq!(looks.outcome.headline(), Headline::Stuck, "B gives up without having written");
+    assert_eq!(looks.outcome.class(), OutcomeClass::Stuck, "B gives up without having written");
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn a_client_that_never_held_the_lock_and_has_read_what_it_replaces_harms_nobody_
     let trace = forgotten_waiter(ServiceKind::Etcd, "&recheck=off");
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
     assert_eq!((trace.outcome.overwritten, trace.outcome.lost_updates), (0, 0));
-    assert_eq!(ending(&trace), (Some(B), Headline::AtRisk));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::AtRisk));
 }
 
 #[test]
@@ -151,15 +151,15 @@ fn two_holders_by_the_fault_of_the_service_are_told_apart_from_one_that_outlived
     ] {
         let trace = linked(link);
         let said = said(&trace);
-        assert!(!trace.outcome.double.is_zero(), "{link}");
+        assert!(!trace.outcome.lease_overlap.is_zero(), "{link}");
         assert!(said.contains("A and B had the lock at once"), "{link}: {said}");
     }
     for &service in ServiceKind::ALL {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
             let trace = linked(&format!("service={}&scenario={scenario}", service.word()));
             let said = said(&trace);
-            assert!(trace.outcome.double.is_zero(), "{service:?} {scenario}");
-            assert!(!trace.outcome.overlap.is_zero(), "{service:?} {scenario}");
+            assert!(trace.outcome.lease_overlap.is_zero(), "{service:?} {scenario}");
+            assert!(!trace.outcome.belief_overlap.is_zero(), "{service:?} {scenario}");
             assert!(
                 said.contains("on a lease of 5 s") && !said.contains("at once"),
                 "{service:?} {scenario}: {said}"

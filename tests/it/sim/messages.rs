@@ -6,7 +6,7 @@ use crate::support::{
 };
 use lock_simulator::show::words;
 use lock_simulator::sim::{
-    EventKind, GaveUp, Headline, ServerId, ServiceKind, SpanKind, Topic, Trace,
+    EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic, Trace,
 };
 
 /// A run in which only this goes wrong.
@@ -21,7 +21,11 @@ fn if_the_answer_is_lost_a_client_has_the_lock_and_does_not_know() {
         let (held, known) = (granted(&trace, A), acquired(&trace, A).0);
         assert_eq!(held, at(20), "{service:?}");
         assert!(known > held + millis(50), "{service:?}: {known}");
-        assert_eq!((trace.outcome.accepted, ending(&trace).1), (2, Headline::Safe), "{service:?}");
+        assert_eq!(
+            (trace.outcome.accepted, ending(&trace).1),
+            (2, OutcomeClass::Safe),
+            "{service:?}"
+        );
         let lost = |kind| matches!(kind, EventKind::Delayed { topic: Topic::Grant, by: None, .. });
         assert!(has(&trace, lost), "{service:?}");
     }
@@ -43,7 +47,7 @@ fn a_lost_release_keeps_the_next_client_waiting_until_it_is_repeated_or_the_leas
                 assert!((millis(500)..seconds(2)).contains(&wait), "{service:?}: {wait}");
             }
         }
-        assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{service:?}");
+        assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{service:?}");
     }
 }
 
@@ -63,7 +67,7 @@ fn one_server_of_several_can_miss_a_message() {
     };
     let keys: Vec<usize> = ServerId::first(5).map(keys).collect();
     assert_eq!(keys, [1, 0, 1, 1, 1]);
-    assert_eq!(ending(&trace), (Some(B), Headline::Safe));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe));
 }
 
 #[test]
@@ -75,7 +79,7 @@ fn a_client_stops_if_its_write_or_the_answer_to_it_is_lost() {
             let trace = custom(service, &format!("faults={fault}"));
             assert_eq!(fates(&trace), saved, "{service:?}, {fault}");
             assert!(has(&trace, |kind| kind == EventKind::GaveUp { why: GaveUp::Unanswered }));
-            assert_eq!(ending(&trace), (Some(B), Headline::Safe), "{service:?}, {fault}");
+            assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe), "{service:?}, {fault}");
         }
     }
 }
@@ -91,7 +95,7 @@ fn a_client_whose_read_is_not_answered_reads_again() {
 #[test]
 fn work_that_waits_for_the_storage_can_outlast_a_lease_that_nobody_renews() {
     let trace = linked("service=redis&scenario=custom&faults=delay:storage-A:0:8");
-    assert_eq!(ending(&trace).1, Headline::Corrupted);
+    assert_eq!(ending(&trace).1, OutcomeClass::Corrupted);
     let why = said(&trace);
     assert!(why.contains("The answer to A’s read was 8 s late"), "{why}");
 }

@@ -5,7 +5,7 @@ use crate::support::{
     services_and_policies, with_tokens, with_values, writes,
 };
 use lock_simulator::sim::{
-    ClientId, Duration, Ended, Event, EventKind, Headline, Judge, Node, Observer as _, Outcome,
+    ClientId, Duration, Ended, Event, EventKind, Judge, Node, Observer as _, Outcome, OutcomeClass,
     Params, Policy, Refusal, RunEnd, Scenario, ServerId, ServiceKind, Time, Token, Version, Write,
 };
 
@@ -20,24 +20,26 @@ fn expected(
     scenario: Scenario,
     service: ServiceKind,
     storage: Policy,
-) -> (Option<ClientId>, Headline) {
+) -> (Option<ClientId>, OutcomeClass) {
     use Scenario::{
         CheckPause, ClockJump, Crash, Custom, Delay, Failover, Normal, Overrun, Partition, Pause,
     };
     match (scenario, storage) {
-        (Normal | Crash | Custom, _) => (Some(B), Headline::Safe),
+        (Normal | Crash | Custom, _) => (Some(B), OutcomeClass::Safe),
         // Their libraries renew the lease while A works, so B waits.
-        (Overrun, _) if with_tokens().contains(&service) => (Some(B), Headline::Safe),
+        (Overrun, _) if with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),
         (Pause | CheckPause | Overrun | Delay | Partition, Policy::Any) => {
-            (Some(A), Headline::Corrupted)
+            (Some(A), OutcomeClass::Corrupted)
         }
-        (Pause | CheckPause | Overrun | Delay | Partition, _) => (Some(B), Headline::Protected),
-        (ClockJump | Failover, _) if with_tokens().contains(&service) => (Some(B), Headline::Safe),
+        (Pause | CheckPause | Overrun | Delay | Partition, _) => (Some(B), OutcomeClass::Protected),
+        (ClockJump | Failover, _) if with_tokens().contains(&service) => {
+            (Some(B), OutcomeClass::Safe)
+        }
         // Two clients rely on the lock at once. With conditional writes, the first to write wins.
         // With lock values, B wins, because it is the last to leave its value.
-        (ClockJump | Failover, Policy::Conditional) => (Some(A), Headline::Protected),
-        (ClockJump | Failover, Policy::Value) => (Some(B), Headline::Protected),
-        (ClockJump | Failover, _) => (Some(B), Headline::Corrupted),
+        (ClockJump | Failover, Policy::Conditional) => (Some(A), OutcomeClass::Protected),
+        (ClockJump | Failover, Policy::Value) => (Some(B), OutcomeClass::Protected),
+        (ClockJump | Failover, _) => (Some(B), OutcomeClass::Corrupted),
     }
 }
 
@@ -67,7 +69,7 @@ fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
             let outcome = run(Params { scenario, ..base }).outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
                 && with_values().contains(&base.service);
-            assert_eq!(!outcome.double.is_zero(), services_fault, "{scenario:?} {base:?}");
+            assert_eq!(!outcome.lease_overlap.is_zero(), services_fault, "{scenario:?} {base:?}");
         }
     }
 }
@@ -93,8 +95,8 @@ fn a_short_pause_does_no_harm_with_or_without_fencing() {
         ] {
             let trace = run(Params { scenario, pause: seconds(3), ..base });
             let outcome = &trace.outcome;
-            let found = (outcome.stored, outcome.headline(), outcome.overlap);
-            assert_eq!(found, (Some(B), Headline::Safe, Duration::ZERO), "{base:?}");
+            let found = (outcome.stored, outcome.class(), outcome.belief_overlap);
+            assert_eq!(found, (Some(B), OutcomeClass::Safe, Duration::ZERO), "{base:?}");
             assert_eq!(fates(&trace), [(A, true), (B, true)], "{base:?}");
         }
     }
@@ -166,7 +168,7 @@ fn with_fencing_the_write_with_33_is_refused_because_34_was_seen() {
 fn fencing_does_not_shorten_the_overlap_of_what_clients_believe() {
     for &service in with_tokens() {
         let overlap =
-            |storage| run(Params { service, storage, ..Params::default() }).outcome.overlap;
+            |storage| run(Params { service, storage, ..Params::default() }).outcome.belief_overlap;
         assert!(!overlap(Policy::Any).is_zero(), "{service:?}");
         assert_eq!(overlap(Policy::Any), overlap(Policy::Fencing), "{service:?}");
     }
@@ -191,9 +193,10 @@ fn a_check_right_before_the_write_does_not_help_against_a_pause_after_it() {
 fn a_check_after_the_pause_and_obeying_the_lease_both_stop_the_late_write() {
     for &service in ServiceKind::ALL {
         for (check, obey) in [(true, false), (false, true)] {
-            let trace = run(Params { service, check, obey, ..Params::default() });
+            let trace =
+                run(Params { service, check, abort_on_lease_loss: obey, ..Params::default() });
             assert_eq!(fates(&trace), [(B, true)], "{service:?}");
-            assert_eq!(trace.outcome.headline(), Headline::Safe, "{service:?}");
+            assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?}");
             let gave_up = |event: &&Event| matches!(event.kind, EventKind::GaveUp { .. });
             assert_eq!(trace.events.iter().filter(gave_up).count(), 1, "{service:?}");
         }
@@ -222,7 +225,14 @@ fn a_client_that_obeys_while_it_reads_does_not_begin_its_work() {
     let (latency, jitter, obey) = (seconds(5), seconds(5), true);
     for &service in with_tokens() {
         for seed in 0..20 {
-            let params = Params { service, latency, jitter, obey, seed, ..Params::default() };
+            let params = Params {
+                service,
+                latency,
+                jitter,
+                abort_on_lease_loss: obey,
+                seed,
+                ..Params::default()
+            };
             let trace = run(params);
             assert_eq!(fates(&trace), [], "{params:?}");
             let reads = |event: &&Event| matches!(event.kind, EventKind::Read { .. });
@@ -287,36 +297,36 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
     }
     let outcome = judge.conclude(RunEnd { at: at(7_000), ..RunEnd::default() });
     assert_eq!((outcome.late_accepted, outcome.overwritten, outcome.lost_updates), (0, 0, 1));
-    assert_eq!(outcome.double, seconds(3));
+    assert_eq!(outcome.lease_overlap, seconds(3));
 }
 
 #[test]
 fn the_headline_is_the_worst_of_what_happened() {
     let nothing = Outcome::default();
     let wrote = Outcome { accepted: 1, ..nothing.clone() };
-    let overlap = Outcome { overlap: seconds(1), conflicts: 1, ..wrote.clone() };
+    let overlap = Outcome { belief_overlap: seconds(1), conflicts: 1, ..wrote.clone() };
     let refused = Outcome { late_rejected: 1, ..overlap.clone() };
     let waiting = Outcome { waiting: vec![B], ..refused.clone() };
     let dropped = Outcome { dropped: vec![B], ..refused.clone() };
     let late = Outcome { late_accepted: 1, ..waiting.clone() };
-    let double = Outcome { double: Duration::from_micros(1), ..refused.clone() };
+    let double = Outcome { lease_overlap: Duration::from_micros(1), ..refused.clone() };
     let lost = Outcome { lost_updates: 1, ..late.clone() };
     let overwritten = Outcome { overwritten: 1, ..double.clone() };
-    for (outcome, headline) in [
-        (nothing, Headline::Stuck),
-        (waiting, Headline::Stuck),
-        (dropped, Headline::Stuck),
-        (wrote, Headline::Safe),
+    for (outcome, class) in [
+        (nothing, OutcomeClass::Stuck),
+        (waiting, OutcomeClass::Stuck),
+        (dropped, OutcomeClass::Stuck),
+        (wrote, OutcomeClass::Safe),
         // Neither overlapping beliefs nor conflicts do harm by themselves.
-        (overlap, Headline::Safe),
-        (refused, Headline::Protected),
-        (late, Headline::AtRisk),
-        (double, Headline::AtRisk),
-        (lost, Headline::Corrupted),
+        (overlap, OutcomeClass::Safe),
+        (refused, OutcomeClass::Protected),
+        (late, OutcomeClass::AtRisk),
+        (double, OutcomeClass::AtRisk),
+        (lost, OutcomeClass::Corrupted),
         // A late write that has read the newer data loses nothing.
-        (overwritten, Headline::AtRisk),
+        (overwritten, OutcomeClass::AtRisk),
     ] {
-        assert_eq!(outcome.headline(), headline, "{outcome:?}");
+        assert_eq!(outcome.class(), class, "{outcome:?}");
     }
-    assert!(Headline::ALL.is_sorted());
+    assert!(OutcomeClass::ALL.is_sorted());
 }

@@ -4,7 +4,9 @@ use crate::support::{
     A, B, acquired, at, ended, ending, fates, first, granted, has, linked, millis, overlap,
     seconds, spans_of, when, with_tokens,
 };
-use lock_simulator::sim::{Ended, EventKind, GaveUp, Headline, ServiceKind, SpanKind, Time, Trace};
+use lock_simulator::sim::{
+    Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
+};
 
 /// The moment from which a client cannot reach the service.
 fn cut_off(trace: &Trace) -> Time {
@@ -51,8 +53,8 @@ fn a_client_of_zookeeper_that_obeys_stops_before_its_lease_ends() {
     assert!(stops < ended(&trace, A, Ended::Expired));
     assert!(stops < at(5_000) + millis(400), "{stops}");
     assert_eq!(fates(&trace), [(B, true)]);
-    assert_eq!(ending(&trace), (Some(B), Headline::Safe));
-    assert_eq!(trace.outcome.overlap, seconds(0));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe));
+    assert_eq!(trace.outcome.belief_overlap, seconds(0));
 }
 
 #[test]
@@ -63,7 +65,7 @@ fn a_client_of_zookeeper_that_comes_back_in_time_goes_on() {
     assert!(doubt < back && at(6_000) < back && back < at(6_600), "{doubt} {back}");
     assert!(!has(&trace, |kind| matches!(kind, EventKind::LearnedLoss { heeded: false, .. })));
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
-    assert_eq!(ending(&trace), (Some(B), Headline::Safe));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe));
 }
 
 #[test]
@@ -84,7 +86,7 @@ fn a_client_of_etcd_that_obeys_stops_by_its_own_clock() {
     let trace = cut_for(ServiceKind::Etcd, "20", "&obey=on");
     let stops = when(&trace, A, EventKind::GaveUp { why: GaveUp::Obeyed });
     assert_eq!(stops, when(&trace, A, EventKind::PromiseOver));
-    assert_eq!(ending(&trace), (Some(B), Headline::Safe));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Safe));
 }
 
 #[test]
@@ -106,7 +108,7 @@ fn a_holder_that_is_cut_off_loses_its_lock_though_it_renews_and_its_write_is_lat
         let trace = linked(&format!("service={}&scenario=partition", service.word()));
         assert!(cut_off(&trace) < at(1_000), "{service:?}");
         assert_eq!(fates(&trace), [(B, true), (A, true)], "{service:?}");
-        assert_eq!(ending(&trace), (Some(A), Headline::Corrupted), "{service:?}");
+        assert_eq!(ending(&trace), (Some(A), OutcomeClass::Corrupted), "{service:?}");
         assert_eq!(trace.outcome.overwritten, 1, "{service:?}");
     }
 }
@@ -124,7 +126,7 @@ fn a_request_that_is_lost_is_repeated_until_it_is_answered() {
             let mut wrote: Vec<_> = fates(&trace);
             wrote.sort_unstable();
             assert_eq!(wrote, [(A, true), (B, true)], "{service:?} {start}");
-            assert_eq!(trace.outcome.headline(), Headline::Safe, "{service:?} {start}");
+            assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?} {start}");
         }
     }
 }
@@ -176,7 +178,7 @@ fn a_waiter_of_etcd_without_a_session_that_missed_its_turn_takes_the_lock_if_it_
 #[test]
 fn two_cuts_of_the_same_link_are_one_until_both_are_over() {
     let trace = linked("scenario=custom&work=9&faults=cut:A-service:1:2,cut:A-service:2:3");
-    let cuts = spans_of(&trace, SpanKind::Cut(None));
+    let cuts = spans_of(&trace, SpanKind::Partition(None));
     let found: Vec<(Time, Time)> = cuts.iter().map(|span| (span.from, span.to)).collect();
     assert_eq!(found, [(at(1_000), at(5_000))]);
     let count = |is: fn(EventKind) -> bool| trace.events.iter().filter(|e| is(e.kind)).count();

@@ -3,7 +3,7 @@
 
 use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
 use lock_simulator::sim::{
-    Care, ClockSetting, Duration, EventKind, Extension, Fault, FaultKind, GaveUp, Params,
+    ClockSetting, Duration, EventKind, Fault, FaultKind, GaveUp, Params, ReleaseMode, RenewMode,
     ServiceKind, Setup, SpanKind, Token, Trace,
 };
 use proptest::prelude::*;
@@ -14,7 +14,7 @@ fn any_setups() -> impl Strategy<Value = Setup> {
 
 /// Whether clients change a key that may be somebody else's by now.
 fn is_careless(params: &Params) -> bool {
-    let is_careless = params.release == Care::Naive || params.extend == Extension::Blind;
+    let is_careless = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
     params.service == ServiceKind::Redis && is_careless
 }
 
@@ -56,7 +56,7 @@ proptest! {
     ) {
         let trace = Trace::of(setup);
         let promises = overlap(&spans_of(&trace, SpanKind::Promise));
-        prop_assert_eq!(trace.outcome.double.is_zero(), promises.is_none());
+        prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), promises.is_none());
         if !service_can_fail(&setup) {
             prop_assert_eq!(promises, None);
         }
@@ -73,7 +73,7 @@ proptest! {
             });
             let each = setup.params().slew.gain(setup.granted_lease()) + Duration::from_millis(1);
             let most = each * renewals.count() as u64;
-            prop_assert!(trace.outcome.double <= most, "{}", trace.outcome.double);
+            prop_assert!(trace.outcome.lease_overlap <= most, "{}", trace.outcome.lease_overlap);
         }
     }
 

@@ -3,7 +3,7 @@
 use crate::support::{custom_setups, said, seconds, setups};
 use lock_simulator::show::words;
 use lock_simulator::sim::{
-    ClientId, Event, EventKind, Fault, GaveUp, Headline, Judge, Observer as _, Outcome,
+    ClientId, Event, EventKind, Fault, GaveUp, Judge, Observer as _, Outcome, OutcomeClass,
     ServiceKind, Setup, SpanKind, Start, Time, Trace, World,
 };
 use proptest::prelude::*;
@@ -166,7 +166,7 @@ proptest! {
 
     #[test]
     fn a_client_that_obeys_writes_only_within_its_promise(setup in any_setups()) {
-        if !setup.params().obey || !setup.params().check {
+        if !setup.params().abort_on_lease_loss || !setup.params().check {
             return Ok(());
         }
         let mut judge = Judge::default();
@@ -245,7 +245,7 @@ proptest! {
         prop_assert_eq!(outcome.late_rejected + outcome.conflicts, outcome.rejected);
         prop_assert_eq!(outcome.stored.is_some(), outcome.accepted > 0);
         let unharmed = outcome.lost_updates == 0 && outcome.overwritten == 0;
-        prop_assert_eq!(unharmed, outcome.headline() != Headline::Corrupted);
+        prop_assert_eq!(unharmed, outcome.class() != OutcomeClass::Corrupted);
     }
 }
 

@@ -5,8 +5,8 @@ use crate::support::{
     A, B, acquired, at, ending, fates, first, granted, has, linked, millis, run, said, seconds,
 };
 use lock_simulator::sim::{
-    ClientId, Duration, Ended, EventKind, Headline, Node, Params, Scenario, ServiceKind, SpanKind,
-    Time, Trace,
+    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, Params, Scenario, ServiceKind,
+    SpanKind, Time, Trace,
 };
 
 /// A reaches the first `reached` of five servers. Right after it has acquired the lock, `what`
@@ -22,7 +22,7 @@ fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> Trace {
 /// Whether B gets the lock while A may still rely on it.
 fn lets_b_in(trace: &Trace) -> bool {
     let (_, _, until) = acquired(trace, A);
-    granted(trace, B) < until && !trace.outcome.double.is_zero()
+    granted(trace, B) < until && !trace.outcome.lease_overlap.is_zero()
 }
 
 #[test]
@@ -55,11 +55,11 @@ fn servers_that_lose_their_memory_let_b_in_if_they_come_back_too_soon() {
 #[test]
 fn a_server_that_stays_away_until_every_key_is_over_is_the_remedy_for_lost_memory() {
     let trace = linked("service=redlock&scenario=failover");
-    assert_eq!(ending(&trace), (Some(B), Headline::Corrupted));
+    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Corrupted));
     assert!(said(&trace).contains("Redis 3 forgot its keys"));
     let delayed = linked("service=redlock&scenario=failover&restart=delayed");
-    assert_eq!(ending(&delayed), (Some(B), Headline::Safe));
-    assert_eq!(delayed.outcome.double, Duration::ZERO);
+    assert_eq!(ending(&delayed), (Some(B), OutcomeClass::Safe));
+    assert_eq!(delayed.outcome.lease_overlap, Duration::ZERO);
     assert!(has(&delayed, |kind| kind == EventKind::ServerDown { down: Some(seconds(6)) }));
 }
 
@@ -187,7 +187,7 @@ fn when_one_clock_of_redlock_jumps_two_clients_rely_on_the_lock_at_once() {
     let from = promise(A).from.max(promise(B).from);
     let to = promise(A).to.min(promise(B).to);
     assert!(from < to);
-    assert_eq!(trace.outcome.double, to.since(from));
+    assert_eq!(trace.outcome.lease_overlap, to.since(from));
 
     let servers = |me: ClientId, instant: Time| -> Vec<usize> {
         let held = spans.iter().filter_map(|span| match span.kind {

@@ -5,8 +5,8 @@ use crate::support::{
     with_values, writes,
 };
 use lock_simulator::sim::{
-    Duration, Ended, Event, EventKind, GaveUp, Headline, Impossible, Params, Policy, Renewal,
-    Scenario, ServiceKind, Setup, Time,
+    Duration, Ended, Event, EventKind, GaveUp, OutcomeClass, Params, Policy, Renewal, Scenario,
+    ServiceKind, Setup, SetupError, Time,
 };
 
 #[test]
@@ -15,7 +15,7 @@ fn renewal_makes_overlong_work_and_a_delayed_write_safe() {
         for scenario in [Scenario::Overrun, Scenario::Delay] {
             let trace = run(Params { service, scenario, renew: Renewal::On, ..Params::default() });
             assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?} {scenario:?}");
-            assert_eq!(trace.outcome.headline(), Headline::Safe, "{service:?} {scenario:?}");
+            assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?} {scenario:?}");
         }
     }
 }
@@ -26,7 +26,7 @@ fn a_holder_goes_on_renewing_after_a_pause_that_its_lease_outlives() {
         let (renew, work, pause) = (Renewal::On, seconds(20), seconds(3));
         let trace = run(Params { service, renew, work, pause, ..Params::default() });
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
-        assert_eq!(trace.outcome.headline(), Headline::Safe, "{service:?}");
+        assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?}");
     }
 }
 
@@ -61,7 +61,7 @@ fn etcd_renews_no_lease_at_exactly_its_ttl_though_it_is_not_revoked_yet() {
 fn a_service_without_tokens_cannot_have_fencing() {
     for &service in with_values() {
         let params = Params { service, storage: Policy::Fencing, ..Params::default() };
-        assert_eq!(Setup::new(params), Err(Impossible::NoTokens(service)));
+        assert_eq!(Setup::new(params), Err(SetupError::NoTokens(service)));
         let trace = run(Params { service, ..Params::default() });
         assert!(writes(&trace).iter().all(|(write, _)| write.token.is_none()), "{service:?}");
     }
@@ -71,7 +71,7 @@ fn a_service_without_tokens_cannot_have_fencing() {
 fn a_storage_can_compare_lock_values_only_where_there_are_any() {
     for &service in with_tokens() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };
-        assert_eq!(Setup::new(params), Err(Impossible::NoValues(service)));
+        assert_eq!(Setup::new(params), Err(SetupError::NoValues(service)));
     }
     for &service in with_values() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };

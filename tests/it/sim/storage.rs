@@ -5,14 +5,14 @@ use crate::support::{
     with_tokens, with_values, writes,
 };
 use lock_simulator::sim::{
-    EventKind, FaultKind, Headline, Params, Policy, Refusal, Scenario, ServiceKind, Setup, Token,
-    Trace, Version,
+    EventKind, FaultKind, OutcomeClass, Params, Policy, Refusal, Scenario, ServiceKind, Setup,
+    Token, Trace, Version,
 };
 use proptest::prelude::*;
 
 /// The same setup with another storage.
 fn with(setup: Setup, storage: Policy, mark: bool) -> Option<Setup> {
-    Setup::new(Params { storage, mark, ..*setup.params() }).ok()
+    Setup::new(Params { storage, fence_reads: mark, ..*setup.params() }).ok()
 }
 
 /// Whether a single Redis may hand out a token twice: it has forgotten its counter.
@@ -126,9 +126,9 @@ fn without_marks_a_late_write_between_read_and_write_of_the_next_holder_loses_an
         let based_on: Vec<Version> = writes(&trace).iter().map(|(write, _)| write.base).collect();
         assert_eq!(based_on, [Version::default(); 2], "{service:?}");
         assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (1, 0), "{service:?}");
-        let marked = run(Params { mark: true, ..params });
+        let marked = run(Params { fence_reads: true, ..params });
         assert_eq!(fates(&marked), [(A, false), (B, true)], "{service:?}");
-        assert_eq!(ending(&marked), (Some(B), Headline::Protected), "{service:?}");
+        assert_eq!(ending(&marked), (Some(B), OutcomeClass::Protected), "{service:?}");
     }
 }
 
@@ -137,7 +137,7 @@ fn with_conditional_writes_the_first_writer_wins_though_its_lease_is_over() {
     // A's late write falls between B's read and B's write, and B learns of the conflict.
     let trace = linked("storage=conditional&pause=5");
     assert_eq!(fates(&trace), [(A, true), (B, false)]);
-    assert_eq!(ending(&trace), (Some(A), Headline::Protected));
+    assert_eq!(ending(&trace), (Some(A), OutcomeClass::Protected));
     assert_eq!((trace.outcome.conflicts, trace.outcome.lost_updates), (1, 0));
 }
 
@@ -151,13 +151,13 @@ fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
         let between = run(Params { pause: seconds(5), ..base });
         assert_eq!(fates(&between), [(A, false), (B, true)], "{service:?}");
         for trace in [late, between] {
-            assert_eq!(ending(&trace), (Some(B), Headline::Protected), "{service:?}");
+            assert_eq!(ending(&trace), (Some(B), OutcomeClass::Protected), "{service:?}");
         }
         // Two holders at once: A writes after B has left its value, and is the one refused.
         let scenario = Scenario::ClockJump;
         let jump = run(Params { scenario, ..base });
         assert_eq!(fates(&jump), [(A, false), (B, true)], "{service:?}");
-        assert_eq!(ending(&jump), (Some(B), Headline::Protected), "{service:?}");
+        assert_eq!(ending(&jump), (Some(B), OutcomeClass::Protected), "{service:?}");
         assert_eq!(jump.outcome.conflicts, 1, "{service:?}");
     }
 }
@@ -177,7 +177,7 @@ fn a_conflict_is_told_apart_from_a_late_write_that_was_refused() {
 fn a_holder_may_write_with_the_token_that_was_seen_last() {
     for &service in with_tokens() {
         let params =
-            Params { service, scenario: Scenario::Normal, mark: true, ..Params::default() };
+            Params { service, scenario: Scenario::Normal, fence_reads: true, ..Params::default() };
         let trace = run(Params { storage: Policy::Fencing, ..params });
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
         assert!(!has(&trace, |kind| matches!(kind, EventKind::WriteRejected { .. })));

@@ -3,37 +3,37 @@
 use lock_simulator::explore::table::{cells, settings};
 use lock_simulator::link::Query;
 use lock_simulator::show::words::stored_name;
-use lock_simulator::sim::{Headline, Outcome, Policy};
+use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
 
 use super::{generated, links};
 
 /// What the sentences around each link of the article claim.
-const CLAIMS: [(&str, &str, Headline); 21] = [
-    ("", "from A", Headline::Corrupted),
-    ("pause=3", "from B", Headline::Safe),
-    ("scenario=delay", "from A", Headline::Corrupted),
-    ("scenario=crash", "from B", Headline::Safe),
-    ("scenario=overrun", "from B", Headline::Safe),
-    ("service=redis&scenario=overrun", "from A", Headline::Corrupted),
-    ("scenario=check-pause", "from A", Headline::Corrupted),
-    ("scenario=clock-jump", "from B", Headline::Safe),
-    ("scenario=partition&obey=on", "from B", Headline::Safe),
-    ("storage=fencing", "from B", Headline::Protected),
-    ("storage=fencing&pause=5.2", "from B", Headline::Corrupted),
-    ("storage=fencing&mark=on&pause=5.2", "from B", Headline::Protected),
-    ("storage=conditional", "from B", Headline::Protected),
-    ("storage=conditional&pause=5.2", "from A", Headline::Protected),
+const CLAIMS: [(&str, &str, OutcomeClass); 21] = [
+    ("", "from A", OutcomeClass::Corrupted),
+    ("pause=3", "from B", OutcomeClass::Safe),
+    ("scenario=delay", "from A", OutcomeClass::Corrupted),
+    ("scenario=crash", "from B", OutcomeClass::Safe),
+    ("scenario=overrun", "from B", OutcomeClass::Safe),
+    ("service=redis&scenario=overrun", "from A", OutcomeClass::Corrupted),
+    ("scenario=check-pause", "from A", OutcomeClass::Corrupted),
+    ("scenario=clock-jump", "from B", OutcomeClass::Safe),
+    ("scenario=partition&obey=on", "from B", OutcomeClass::Safe),
+    ("storage=fencing", "from B", OutcomeClass::Protected),
+    ("storage=fencing&pause=5.2", "from B", OutcomeClass::Corrupted),
+    ("storage=fencing&mark=on&pause=5.2", "from B", OutcomeClass::Protected),
+    ("storage=conditional", "from B", OutcomeClass::Protected),
+    ("storage=conditional&pause=5.2", "from A", OutcomeClass::Protected),
     (
         "service=chubby&storage=fencing&lockdelay=10&sequencer=checked",
         "from B",
-        Headline::Protected,
+        OutcomeClass::Protected,
     ),
-    ("service=zookeeper&storage=fencing", "from B", Headline::Protected),
-    ("service=chubby&lockdelay=10", "from B", Headline::AtRisk),
-    ("service=redis&scenario=failover", "from B", Headline::Corrupted),
-    ("service=redlock&scenario=clock-jump", "from B", Headline::Corrupted),
-    ("service=redlock&scenario=clock-jump&clock=slew", "from B", Headline::Safe),
-    ("service=redlock&storage=value", "from B", Headline::Protected),
+    ("service=zookeeper&storage=fencing", "from B", OutcomeClass::Protected),
+    ("service=chubby&lockdelay=10", "from B", OutcomeClass::AtRisk),
+    ("service=redis&scenario=failover", "from B", OutcomeClass::Corrupted),
+    ("service=redlock&scenario=clock-jump", "from B", OutcomeClass::Corrupted),
+    ("service=redlock&scenario=clock-jump&clock=slew", "from B", OutcomeClass::Safe),
+    ("service=redlock&storage=value", "from B", OutcomeClass::Protected),
 ];
 
 #[test]
@@ -42,11 +42,11 @@ fn every_run_that_the_article_links_to_ends_as_it_says() {
     // The links of the cases are tested with the incidents.
     for link in links(by_hand).into_iter().filter(|link| !link.starts_with("{{")) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
-        let (query, stored, headline) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
+        let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
         let outcome = Outcome::of(Query::parse(query).0.setup());
         assert_eq!(
-            (stored_name(outcome.stored).as_str(), outcome.headline()),
-            (*stored, *headline),
+            (stored_name(outcome.stored).as_str(), outcome.class()),
+            (*stored, *class),
             "{link}"
         );
     }
@@ -69,12 +69,12 @@ fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_n
     for (service, scenario) in cells() {
         let of = |storage| {
             let query = settings(&Query::default(), service, scenario, storage);
-            Outcome::of(query.setup()).headline()
+            Outcome::of(query.setup()).class()
         };
-        assert_ne!(of(Policy::Conditional), Headline::Corrupted, "{service:?}, {scenario:?}");
+        assert_ne!(of(Policy::Conditional), OutcomeClass::Corrupted, "{service:?}, {scenario:?}");
         let is_lost = |(other, scenario)| {
             let query = settings(&Query::default(), other, scenario, Policy::Any);
-            other == service && Outcome::of(query.setup()).headline() == Headline::Corrupted
+            other == service && Outcome::of(query.setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");
     }

@@ -2,7 +2,7 @@
 
 use lock_simulator::link::Query;
 use lock_simulator::show::{Run, verdict, words};
-use lock_simulator::sim::{Headline, Outcome, Trace};
+use lock_simulator::sim::{Outcome, OutcomeClass, Trace};
 use lock_simulator::site::{INCIDENTS, Incident};
 
 fn outcome(query: &str) -> Outcome {
@@ -42,14 +42,14 @@ fn every_query_is_in_order_and_written_in_the_shortest_way() {
 #[test]
 fn data_is_lost_in_what_happened() {
     for Incident { title, happened, .. } in INCIDENTS {
-        assert_eq!(outcome(happened).headline(), Headline::Corrupted, "{title}");
+        assert_eq!(outcome(happened).class(), OutcomeClass::Corrupted, "{title}");
     }
 }
 
 #[test]
 fn every_run_ends_better_with_the_remedy() {
     for Incident { title, happened, remedied, .. } in INCIDENTS {
-        let [before, after] = [happened, remedied].map(|query| outcome(query).headline());
+        let [before, after] = [happened, remedied].map(|query| outcome(query).class());
         assert!(after > before, "{title}: {after:?} after {before:?}");
     }
 }
@@ -164,7 +164,7 @@ fn two_clients_may_rely_on_the_lock_only_where_a_story_blames_the_service_or_a_r
     for Incident { reference, happened, .. } in INCIDENTS {
         let told = ["laravel#26213", "redlock-rb#36", "redbeat#163", "redis#416"];
         let blamed = told.contains(&reference.label);
-        assert_eq!(!outcome(happened).double.is_zero(), blamed, "{}", reference.label);
+        assert_eq!(!outcome(happened).lease_overlap.is_zero(), blamed, "{}", reference.label);
     }
 }
 

@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use lock_simulator::link::Query;
 use lock_simulator::show::{Run, verdict};
 use lock_simulator::sim::{
-    ClientId, Duration, Ended, Event, EventKind, Headline, Params, Policy, ServiceKind, Setup,
+    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Params, Policy, ServiceKind, Setup,
     Span, SpanKind, Time, Token, Trace, Write,
 };
 pub use random::{any_setups, custom_setups, sample, setups, small_setups};
@@ -137,8 +137,8 @@ pub fn fates(trace: &Trace) -> Vec<(ClientId, bool)> {
 }
 
 /// Who is stored in the end, and the headline.
-pub fn ending(trace: &Trace) -> (Option<ClientId>, Headline) {
-    (trace.outcome.stored, trace.outcome.headline())
+pub fn ending(trace: &Trace) -> (Option<ClientId>, OutcomeClass) {
+    (trace.outcome.stored, trace.outcome.class())
 }
 
 /// When the first write of a client came to the storage.

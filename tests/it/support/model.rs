@@ -7,7 +7,7 @@
 
 use lock_simulator::explore::search::{Bounds, Scope};
 use lock_simulator::sim::{
-    Attempt, ClientId, Duration, FaultKind, Judge, Outcome, RunEnd, Setup, Time, Way, World,
+    Attempt, ClientId, Duration, FaultKind, Judge, Outcome, Route, RunEnd, Setup, Time, World,
 };
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
@@ -100,11 +100,11 @@ impl Schedules {
 
     fn is_good(&self, state: &State) -> bool {
         if state.world.next_at().is_some() {
-            return !self.bounds.bad.is_in(state.judge.so_far());
+            return !self.bounds.violation.is_in(state.judge.so_far());
         }
         let end = RunEnd { at: state.world.now(), ..RunEnd::default() };
         let outcome: Outcome = state.judge.clone().conclude(end);
-        !self.bounds.bad.is_in(&outcome)
+        !self.bounds.violation.is_in(&outcome)
     }
 }
 
@@ -130,7 +130,7 @@ impl Model for Schedules {
         let Some(place) = state.place else {
             return;
         };
-        if state.begun < usize::from(self.bounds.most) {
+        if state.begun < usize::from(self.bounds.max_faults) {
             let can_begin = |&number: &usize| state.can_begin(self.kinds[number], place);
             actions.extend((state.taken..self.kinds.len()).filter(can_begin).map(Action::Begin));
         }
@@ -171,13 +171,13 @@ impl State {
             (
                 FaultKind::Pause { client, .. }
                 | FaultKind::Crash { client }
-                | FaultKind::Delay { client, way: Way::ToStorage, .. },
+                | FaultKind::Delay { client, way: Route::ToStorage, .. },
                 Place::Write((writer, attempt)),
             ) => {
                 client == writer
                     && (attempt == Attempt::FIRST || matches!(kind, FaultKind::Delay { .. }))
             }
-            (FaultKind::Delay { way: Way::ToStorage, .. }, Place::Step(_))
+            (FaultKind::Delay { way: Route::ToStorage, .. }, Place::Step(_))
             | (_, Place::Write(_)) => false,
             (FaultKind::Pause { client, .. } | FaultKind::Crash { client }, Place::Step(_)) => {
                 !self.world.is_done(client)
@@ -192,7 +192,7 @@ impl State {
             Place::Step(at) => at,
             Place::Write(_) => self.world.now(),
         };
-        self.world.strike(at, kind, &mut self.judge);
+        self.world.inject(at, kind, &mut self.judge);
         self.begun += 1;
         if kind.has_variable_length() {
             self.open.push(Open { at, kind });

@@ -4,9 +4,9 @@ use std::ops::RangeInclusive;
 
 use lock_simulator::link::{KEYS, Key, Kind, Query, Value};
 use lock_simulator::sim::{
-    Anchor, Care, ClientId, ClockSetting, Direction, Duration, Extension, Fault, FaultKind,
-    FaultList, Params, Policy, Ppm, Renewal, Restart, Scenario, SequencerCheck, ServerId,
-    ServiceKind, Setup, Start, Starts, Time, TokenSource, Way, limits,
+    Anchor, ClientId, ClockSetting, Direction, Duration, Fault, FaultKind, FaultList, Params,
+    Policy, Ppm, ReleaseMode, RenewMode, Renewal, Restart, Route, Scenario, SequencerCheck,
+    ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, limits,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
@@ -64,17 +64,17 @@ fn faults() -> impl Strategy<Value = Fault> {
             let some = Some(length).filter(|_| flag);
             let end = Some(server).filter(|_| is_one);
             let way = match (is_storage, is_back) {
-                (true, true) => Way::FromStorage,
-                (true, false) => Way::ToStorage,
-                (false, true) => Way::FromService(end),
-                (false, false) => Way::ToService(end),
+                (true, true) => Route::FromStorage,
+                (true, false) => Route::ToStorage,
+                (false, true) => Route::FromService(end),
+                (false, false) => Route::ToService(end),
             };
             let kind = match kind {
                 0 | 1 => FaultKind::Pause { client, length },
                 2 => FaultKind::Crash { client },
-                3 => FaultKind::Delay { client, way: Way::ToStorage, by: Some(length) },
+                3 => FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
                 7 => FaultKind::Delay { client, way, by: some },
-                4 => FaultKind::Cut {
+                4 => FaultKind::Partition {
                     client,
                     server: Some(server).filter(|_| flag),
                     length: Some(length),
@@ -127,20 +127,20 @@ prop_compose! {
         lag in mostly(Params::default().lag, limits::LAG),
         lockdelay in mostly(Duration::ZERO, limits::LOCK_DELAY),
     ) -> Params {
-        let care = |rare| if rare == 0 { Care::Naive } else { Care::Safe };
+        let care = |rare| if rare == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
         Params {
-            mark,
+            fence_reads: mark,
             renew,
             check,
-            obey,
+            abort_on_lease_loss: obey,
             release: care(release),
             extend: match extend {
-                0 => Extension::Naive,
-                1 => Extension::Blind,
-                _ => Extension::Safe,
+                0 => RenewMode::Naive,
+                1 => RenewMode::Blind,
+                _ => RenewMode::Safe,
             },
             recheck: recheck != 0,
-            again: again == 0,
+            retry_job: again == 0,
             token,
             clock,
             sequencer,

@@ -1,11 +1,11 @@
 //! All schedules of faults, tried one by one: each is a list of faults that is run from the
 //! beginning. Nothing is shared, and nothing is skipped.
 
-use lock_simulator::explore::search::{Badness, Bounds, Kinds, Scope, SearchedFault};
+use lock_simulator::explore::search::{Bounds, Kinds, Scope, SearchedFault, Violation};
 use lock_simulator::sim::{
     Anchor, Attempt, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Fault,
-    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, ServerId, ServiceKind, Setup, Start,
-    Time, Way, World, limits,
+    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, Route, ServerId, ServiceKind, Setup,
+    Start, Time, World, limits,
 };
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
@@ -17,12 +17,12 @@ pub struct Tried {
     /// For each schedule when its last fault begins.
     begun: Vec<Time>,
     /// For each kind of harm the size of the smallest schedule that does it, if there is one.
-    best: [Option<Size>; Badness::ALL.len()],
+    best: [Option<Size>; Violation::ALL.len()],
 }
 
 impl Tried {
     /// The size of the smallest schedule that does this harm, if there is one.
-    pub fn best(&self, bad: Badness) -> Option<&Size> {
+    pub fn best(&self, bad: Violation) -> Option<&Size> {
         self.best[bad as usize].as_ref()
     }
 
@@ -180,14 +180,14 @@ impl All {
             let starts = times.map(|at| (Start::At(*at), *at));
             let at_write = match kind {
                 FaultKind::Pause { client, .. }
-                | FaultKind::Delay { client, way: Way::ToStorage, .. }
+                | FaultKind::Delay { client, way: Route::ToStorage, .. }
                 | FaultKind::Crash { client } => {
                     let (anchor, offset) = (Anchor::Write, Duration::ZERO);
                     Some((Start::After { client, anchor, offset }, from))
                 }
                 _ => None,
             };
-            let only_at_write = matches!(kind, FaultKind::Delay { way: Way::ToStorage, .. });
+            let only_at_write = matches!(kind, FaultKind::Delay { way: Route::ToStorage, .. });
             // Nothing happens to a client that is done.
             let is_over = |at: Time| {
                 let gone = |&(client, over): &(ClientId, Time)| {
@@ -251,7 +251,7 @@ impl All {
         };
         self.tried.begun.push(size.1.last().copied().unwrap_or_default());
         let outcome = Outcome::of(setup);
-        for bad in Badness::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+        for bad in Violation::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
             let best = &mut self.tried.best[bad as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
                 *best = Some(size.clone());
@@ -279,17 +279,17 @@ impl All {
                     kinds.extend(clients.iter().map(|&client| FaultKind::Crash { client }));
                 }
                 SearchedFault::Delay => kinds.extend(clients.iter().map(|&client| {
-                    let (way, by) = (Way::ToStorage, Some(longest));
+                    let (way, by) = (Route::ToStorage, Some(longest));
                     FaultKind::Delay { client, way, by }
                 })),
-                SearchedFault::Cut => {
+                SearchedFault::Partition => {
                     let several = servers.iter().filter(|_| servers.len() > 1).map(|id| Some(*id));
                     let ends: Vec<Option<ServerId>> =
                         std::iter::once(None).chain(several).collect();
                     for &client in &clients {
                         for &server in &ends {
                             for length in [Some(longest), None] {
-                                kinds.push(FaultKind::Cut { client, server, length });
+                                kinds.push(FaultKind::Partition { client, server, length });
                             }
                         }
                     }
@@ -327,12 +327,13 @@ impl All {
                     let several = servers.iter().filter(|_| servers.len() > 1).map(|id| Some(*id));
                     let ends: Vec<Option<ServerId>> =
                         std::iter::once(None).chain(several).collect();
-                    let service =
-                        ends.iter().flat_map(|&end| [Way::ToService(end), Way::FromService(end)]);
-                    let ways: Vec<Way> =
-                        [Way::ToStorage, Way::FromStorage].into_iter().chain(service).collect();
+                    let service = ends
+                        .iter()
+                        .flat_map(|&end| [Route::ToService(end), Route::FromService(end)]);
+                    let ways: Vec<Route> =
+                        [Route::ToStorage, Route::FromStorage].into_iter().chain(service).collect();
                     for &client in &clients {
-                        let loss = |&way: &Way| FaultKind::Delay { client, way, by: None };
+                        let loss = |&way: &Route| FaultKind::Delay { client, way, by: None };
                         kinds.extend(ways.iter().map(loss));
                     }
                 }
@@ -354,7 +355,7 @@ pub fn extent(kind: FaultKind) -> Duration {
     match kind {
         FaultKind::Crash { .. }
         | FaultKind::Delay { by: None, .. }
-        | FaultKind::Cut { length: None, .. }
+        | FaultKind::Partition { length: None, .. }
         | FaultKind::Split { length: None, .. } => *limits::FAULT.end(),
         FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => by,
         _ => kind.length(),

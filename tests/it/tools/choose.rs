@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Headline, Outcome, Setup};
+use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Setup};
 use lock_simulator::tools::choose::{
     Advice, Harm, Have, Syntax, System, Target, choose, highlight,
 };
@@ -87,8 +87,8 @@ fn the_picture_shows_only_a_lock_service_that_the_advice_names() {
 fn the_example_run_loses_data_exactly_where_no_check_is_recommended() {
     for (system, advice) in [500, 5000, 7300, 120_000].into_iter().flat_map(all) {
         let Some(run) = advice.run else { continue };
-        let headline = Outcome::of(Setup::new(run).expect("it can be run")).headline();
-        assert_eq!(headline == Headline::Corrupted, system.harm == Harm::Time, "{run:?}");
+        let class = Outcome::of(Setup::new(run).expect("it can be run")).class();
+        assert_eq!(class == OutcomeClass::Corrupted, system.harm == Harm::Time, "{run:?}");
     }
 }
 

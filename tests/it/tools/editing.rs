@@ -12,7 +12,7 @@ fn times(link: &str) -> FaultTimes {
 
 /// The link of a run, as the page would print it.
 fn link(params: Params) -> String {
-    Query { params, ..Query::default() }.print()
+    Query::from(params).print()
 }
 
 #[test]

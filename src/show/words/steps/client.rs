@@ -47,7 +47,10 @@ impl StepWriter<'_> {
             EventKind::PromiseOver if known.lapsed && self.renews_after(index, me) => return None,
             EventKind::PromiseOver => {
                 let over = format!("{me}’s lease is over.");
-                if known.dead || known.in_doubt || self.setup.job(me).obey && !known.paused {
+                if known.dead
+                    || known.in_doubt
+                    || self.setup.job(me).abort_on_lease_loss && !known.paused
+                {
                     over
                 } else if known.paused {
                     format!("{over} {me} is frozen and cannot notice.")
@@ -77,7 +80,9 @@ impl StepWriter<'_> {
             EventKind::BackInTouch => format!("{me} is in touch with {service} again."),
             EventKind::Read { value: stored, .. } => {
                 let left = match self.setup.params().storage {
-                    Policy::Fencing if self.setup.params().mark => ", leaves its token there,",
+                    Policy::Fencing if self.setup.params().fence_reads => {
+                        ", leaves its token there,"
+                    }
                     Policy::Value => ", leaves its lock value there,",
                     Policy::Any | Policy::Fencing | Policy::Conditional => "",
                 };

@@ -6,22 +6,22 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
-use lock_simulator::conformance::PointResult;
+use lock_simulator::conformance::ClaimResult;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{ClientId, Event, EventKind, ServiceKind, Setup, SpanKind, Time, Trace};
 
 use tokio::time::sleep;
 
 use crate::compare::compare;
-use crate::home::Home;
 use crate::run::{self, Observed, Shared};
+use crate::sandbox::Sandbox;
 use crate::servers::{Needs, Servers};
 
 /// How much later than one run of a point the next one begins.
 const APART: Duration = Duration::from_millis(370);
 
 /// A claim of the model about a service, and how to try it.
-struct Point {
+struct Claim {
     service: ServiceKind,
     claim: &'static str,
     /// The runs that it takes. Each is to agree with the model as well.
@@ -98,7 +98,7 @@ fn granted(tried: &[Tried], wanted: &[u64]) -> (String, bool) {
 /// When B got the lock in each run, in a sentence. Also whether A could rely on it at the same time
 /// in exactly the wanted runs.
 fn second_holders(tried: &[Tried], wanted: &[bool]) -> (String, bool) {
-    let twice = |run: &Tried| !run.trace().outcome.double.is_zero();
+    let twice = |run: &Tried| !run.trace().outcome.lease_overlap.is_zero();
     let told = tried.iter().map(|run| match run.acquired(ClientId::B) {
         Some(at) if twice(run) => format!("at {at:.2} s beside A"),
         Some(at) => format!("at {at:.2} s when A was done"),
@@ -109,8 +109,8 @@ fn second_holders(tried: &[Tried], wanted: &[bool]) -> (String, bool) {
     (format!("B got the lock {}.", told.join(", ")), agreed)
 }
 
-const POINTS: &[Point] = &[
-    Point {
+const CLAIMS: &[Claim] = &[
+    Claim {
         service: ServiceKind::Etcd,
         claim: "A lease that is asked for 1 s is granted for 2 s, and one of 2.4 s for 3 s.",
         queries: &[
@@ -120,7 +120,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| granted(tried, &[2_000, 3_000]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Etcd,
         claim: "A lease ends with the first scan after its TTL, so up to half a second later.",
         queries: &["scenario=crash&lease=2&work=0.6&latency=5"; 6],
@@ -131,7 +131,7 @@ const POINTS: &[Point] = &[
             (format!("The key was gone {} after the TTL was over.", range(&late)), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Etcd,
         claim: "Waiters get the lock in the order of their revisions, which are fixed when they \
                 queue: they are consecutive, although locks are given back in between.",
@@ -139,7 +139,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: consecutive,
     },
-    Point {
+    Claim {
         service: ServiceKind::Etcd,
         claim: "A new leader gives every lease its full time again, and an election timeout more.",
         queries: &["scenario=custom&lease=3&latency=5&faults=crash:A:work~0.25,failover:service:2"],
@@ -152,7 +152,7 @@ const POINTS: &[Point] = &[
             (format!("The leader ended at 2 s, and A’s lease of 3 s at {ends}."), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Etcd,
         claim: "Before 3.5 a waiter whose own lease has ended gets the lock all the same, with no \
                 key to its name, and may hold it beside the next one.",
@@ -168,7 +168,7 @@ const POINTS: &[Point] = &[
             )
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Etcd,
         claim: "From 3.5 on a waiter whose own lease has ended is refused.",
         queries: &["scenario=custom&lease=2&work=7&renew=on&latency=5&faults=pause:B:1:5"],
@@ -178,7 +178,7 @@ const POINTS: &[Point] = &[
             (if got { "B got the lock." } else { "B was refused." }.into(), !got)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::ZooKeeper,
         claim: "Timeouts are clamped to 2 and 20 ticks: with ticks of 2 s, 1 s becomes 4 s and \
                 100 s becomes 40 s; with ticks of 0.5 s, 1 s and 10 s.",
@@ -191,7 +191,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| granted(tried, &[4_000, 40_000, 1_000, 10_000]),
     },
-    Point {
+    Claim {
         service: ServiceKind::ZooKeeper,
         claim: "Sessions end with a tick: with ticks of 0.5 s, timeouts of 1.2 and 1.4 s at 1.5 s, \
                 those of 1.6 and 1.8 s at 2 s.",
@@ -214,7 +214,7 @@ const POINTS: &[Point] = &[
             (format!("They ended at {}.", list.join(", ")), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::ZooKeeper,
         claim: "Waiters get the lock in the order of their znodes, whose zxids are fixed when they \
                 queue: they are consecutive, although locks are given back in between.",
@@ -222,7 +222,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: consecutive,
     },
-    Point {
+    Claim {
         service: ServiceKind::ZooKeeper,
         claim: "A new leader gives every session its full timeout again.",
         queries: &["service=zookeeper&scenario=custom&lease=3&tick=0.5&latency=5\
@@ -236,7 +236,7 @@ const POINTS: &[Point] = &[
             (format!("The leader ended at 2 s, and A’s session of 3 s at {ends}."), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::ZooKeeper,
         claim: "Servers that lose their leader close the connections of their clients, which hear of \
                 that at once. A holder that connects again still has its lock.",
@@ -251,13 +251,13 @@ const POINTS: &[Point] = &[
                 own.find(|event| event.kind == EventKind::InDoubt).map(|event| seconds(event.at))
             };
             let doubts: Vec<f64> = tried.iter().filter_map(doubt).collect();
-            let kept = tried.iter().all(|run| run.trace().outcome.double.is_zero());
+            let kept = tried.iter().all(|run| run.trace().outcome.lease_overlap.is_zero());
             let agreed = kept && doubts.iter().any(|at| (1.0..1.5).contains(at));
             let doubts = range(&doubts);
             (format!("The leader ended at 1 s, and A heard of it at {doubts}."), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Redis,
         claim: "A release that compares the lock’s value leaves another client’s lock alone; one \
                 that just deletes the key lets a third client in.",
@@ -277,7 +277,7 @@ const POINTS: &[Point] = &[
                 return ("C did not get the lock.".into(), false);
             };
             let twice: Vec<bool> =
-                tried.iter().map(|run| !run.trace().outcome.double.is_zero()).collect();
+                tried.iter().map(|run| !run.trace().outcome.lease_overlap.is_zero()).collect();
             let agreed = twice == [false, true] && freed.len() == 2;
             (
                 format!("C got the lock at {safe:.2} s after B, and at {naive:.2} s beside B."),
@@ -285,14 +285,14 @@ const POINTS: &[Point] = &[
             )
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Redis,
         claim: "A replica that has not heard of the key hands out the lock a second time.",
         queries: &["service=redis&scenario=failover&work=1&latency=5"; 3],
         concerns: any,
         judge: |tried| second_holders(tried, &[true; 3]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Redis,
         claim: "A replica that is 0.1 s behind knows of a lock that is older, and of its renewals. One \
                 that is 0.5 s behind does not know of a lock that is 0.1 s old.",
@@ -305,7 +305,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| second_holders(tried, &[false, false, true]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Redis,
         claim: "A key goes as soon as its time to live is over, and not before.",
         queries: &["service=redis&scenario=crash&lease=1&latency=5"; 3],
@@ -316,7 +316,7 @@ const POINTS: &[Point] = &[
             (format!("The key was gone {} after its time was over.", range(&late)), agreed)
         },
     },
-    Point {
+    Claim {
         service: ServiceKind::Redlock,
         claim: "One jumped clock breaks a bare majority of three of five servers.",
         queries: &["service=redlock&scenario=custom&work=2&latency=5\
@@ -324,7 +324,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| second_holders(tried, &[true]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Redlock,
         claim: "With four of five servers it takes two jumped clocks, and not one.",
         queries: &[
@@ -336,7 +336,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| second_holders(tried, &[false, true]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Redlock,
         claim: "With all five servers it takes three jumped clocks, and not two.",
         queries: &[
@@ -348,7 +348,7 @@ const POINTS: &[Point] = &[
         concerns: any,
         judge: |tried| second_holders(tried, &[false, true]),
     },
-    Point {
+    Claim {
         service: ServiceKind::Redlock,
         claim: "A server that comes back without its memory is as bad as a jumped clock, unless it \
                 stays away for longer than the lease.",
@@ -380,13 +380,13 @@ fn third() -> ClientId {
 fn consecutive(tried: &[Tried]) -> (String, bool) {
     let tokens: Vec<u64> =
         tried.iter().flat_map(|run| run.observed.tokens.iter().map(|&(_, token)| token)).collect();
-    let order: Vec<String> = tried
+    let config: Vec<String> = tried
         .iter()
         .flat_map(|run| run.observed.tokens.iter().map(|(who, _)| who.to_string()))
         .collect();
-    let agreed = order.join("") == "ABCDE" && tokens.windows(2).all(|pair| pair[0] + 1 == pair[1]);
+    let agreed = config.join("") == "ABCDE" && tokens.windows(2).all(|pair| pair[0] + 1 == pair[1]);
     let list: Vec<String> = tokens.iter().map(ToString::to_string).collect();
-    (format!("In the order {}, with {}.", order.join(", "), list.join(", ")), agreed)
+    (format!("In the order {}, with {}.", config.join(", "), list.join(", ")), agreed)
 }
 
 /// Tries all points, the runs of each at the same time.
@@ -394,15 +394,18 @@ fn consecutive(tried: &[Tried]) -> (String, bool) {
 /// # Errors
 ///
 /// If a run could not be carried out.
-pub async fn try_all(home: &Home, releases: &BTreeMap<String, String>) -> Result<Vec<PointResult>> {
+pub async fn try_all(
+    sandbox: &Sandbox,
+    releases: &BTreeMap<String, String>,
+) -> Result<Vec<ClaimResult>> {
     let mut results = Vec::new();
-    let concerns = |point: &&Point| {
+    let concerns = |point: &&Claim| {
         let release = releases.get(point.service.word());
         release.is_none_or(|release| (point.concerns)(release))
     };
-    let points: Vec<&Point> = POINTS.iter().filter(concerns).collect();
+    let points: Vec<&Claim> = CLAIMS.iter().filter(concerns).collect();
     for (number, point) in points.iter().enumerate() {
-        let runs = point.queries.iter().zip(0..).map(|(query, place)| one(home, query, place));
+        let runs = point.queries.iter().zip(0..).map(|(query, place)| one(sandbox, query, place));
         let (tried, complaints): (Vec<Tried>, Vec<Vec<String>>) =
             try_join_all(runs).await?.into_iter().unzip();
         let (mut measured, agreed) = (point.judge)(&tried);
@@ -415,7 +418,7 @@ pub async fn try_all(home: &Home, releases: &BTreeMap<String, String>) -> Result
         let word = if agreed { "agrees " } else { "DIFFERS" };
         println!("{:>4}/{} {word} {}", number + 1, points.len(), point.claim);
         println!("                  {measured}");
-        results.push(PointResult {
+        results.push(ClaimResult {
             service: point.service.word().into(),
             claim: point.claim.into(),
             measured,
@@ -428,14 +431,14 @@ pub async fn try_all(home: &Home, releases: &BTreeMap<String, String>) -> Result
 
 /// Runs a link, and tells what differs from the model. Equal links begin at different times, so
 /// that they meet their servers in different states.
-async fn one(home: &Home, query: &str, place: u32) -> Result<(Tried, Vec<String>)> {
+async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<String>)> {
     sleep(APART * place).await;
     let setup = read(query)?;
     let servers = async || {
-        let servers = Servers::start(home, Needs::of(&setup)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&setup)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(home, setup, "lock", servers).await;
+    let observed = run::run(sandbox, setup, "lock", servers).await;
     let observed = observed.with_context(|| format!("the run of {query} failed"))?;
     let compared = compare(&Trace::of(setup), &observed);
     Ok((Tried { observed }, compared.complaints()))
@@ -465,7 +468,7 @@ mod tests {
 
     #[test]
     fn every_point_is_made_of_runs_of_its_service() {
-        for point in POINTS {
+        for point in CLAIMS {
             for query in point.queries {
                 let setup = read(query).expect("a link in order");
                 assert_eq!(setup.params().service, point.service, "{query}");

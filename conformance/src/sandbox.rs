@@ -29,7 +29,7 @@ const DEAF: &str = "trap '' HUP INT TERM; exec \"$@\"";
 
 /// What a run of the harness has to itself.
 #[derive(Debug)]
-pub struct Home {
+pub struct Sandbox {
     ip: IpAddr,
     folder: PathBuf,
     next_port: AtomicU16,
@@ -38,13 +38,13 @@ pub struct Home {
     janitor: Option<(Child, ChildStdin)>,
 }
 
-impl Home {
+impl Sandbox {
     /// Makes the folder and starts the janitor.
     ///
     /// # Errors
     ///
     /// If there is no place for temporary files, or no janitor can be started.
-    pub fn new() -> Result<Home> {
+    pub fn new() -> Result<Sandbox> {
         let folder = tempfile::Builder::new()
             .prefix("lock-simulator-")
             .tempdir_in(place().canonicalize()?)
@@ -68,7 +68,7 @@ impl Home {
         let ip = own_address(getpid());
         let next_port = AtomicU16::new(20_000);
         let starting = Mutex::new(());
-        Ok(Home { ip, folder, next_port, starting, janitor: Some((janitor, stdin)) })
+        Ok(Sandbox { ip, folder, next_port, starting, janitor: Some((janitor, stdin)) })
     }
 
     /// The run's own address: all of 127.0.0.0/8 is this machine, and each run takes another part
@@ -109,7 +109,7 @@ impl Home {
     }
 }
 
-impl Drop for Home {
+impl Drop for Sandbox {
     fn drop(&mut self) {
         if let Some((mut janitor, stdin)) = self.janitor.take() {
             drop(stdin);

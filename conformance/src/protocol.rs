@@ -3,14 +3,14 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use lock_simulator::sim::{Care, ServiceKind};
+use lock_simulator::sim::{ReleaseMode, ServiceKind};
 use serde::{Deserialize, Serialize};
 
 use crate::time::Stamp;
 
 /// What a client has to do, given to its process on the command line.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Order {
+pub struct ClientConfig {
     /// Which lock service it uses.
     pub service: Service,
     /// The address by which it reaches each of the lock servers.
@@ -45,12 +45,12 @@ pub struct Order {
     pub naive_release: bool,
 }
 
-impl Order {
+impl ClientConfig {
     /// Whether such a release deletes a key without looking whose it is.
-    pub fn is_naive(release: Care) -> bool {
+    pub fn is_naive(release: ReleaseMode) -> bool {
         match release {
-            Care::Safe => false,
-            Care::Naive => true,
+            ReleaseMode::Safe => false,
+            ReleaseMode::Naive => true,
         }
     }
 }
@@ -80,16 +80,16 @@ impl Service {
 
 /// What a client says, and when it happened.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Said {
+pub struct ClientEvent {
     /// When it happened.
     pub at: Stamp,
     /// What happened.
-    pub what: What,
+    pub what: ClientEventKind,
 }
 
 /// What happened to a client.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum What {
+pub enum ClientEventKind {
     /// It is connected, and asks when it is told to.
     Ready,
     /// It asks for the lock, for the first time or after a refusal.
@@ -173,26 +173,26 @@ pub struct Grant {
     pub token: Option<u64>,
 }
 
-impl What {
+impl ClientEventKind {
     /// Whether the client waits until the harness lets it go on. Faults may begin at these points.
     pub fn waits_for_leave(&self) -> bool {
         match self {
-            What::Ready
-            | What::Acquired { .. }
-            | What::Read { .. }
-            | What::Checked { .. }
-            | What::AboutToWrite => true,
-            What::Asked
-            | What::Refused { .. }
-            | What::Extended { .. }
-            | What::LearnedLoss
-            | What::InDoubt
-            | What::BackInTouch
-            | What::WriteSent
-            | What::WriteAnswered { .. }
-            | What::GaveUp { .. }
-            | What::Releasing
-            | What::Finished => false,
+            ClientEventKind::Ready
+            | ClientEventKind::Acquired { .. }
+            | ClientEventKind::Read { .. }
+            | ClientEventKind::Checked { .. }
+            | ClientEventKind::AboutToWrite => true,
+            ClientEventKind::Asked
+            | ClientEventKind::Refused { .. }
+            | ClientEventKind::Extended { .. }
+            | ClientEventKind::LearnedLoss
+            | ClientEventKind::InDoubt
+            | ClientEventKind::BackInTouch
+            | ClientEventKind::WriteSent
+            | ClientEventKind::WriteAnswered { .. }
+            | ClientEventKind::GaveUp { .. }
+            | ClientEventKind::Releasing
+            | ClientEventKind::Finished => false,
         }
     }
 }

@@ -3,26 +3,26 @@
 use super::captions::{CaptionWriter, great, usual};
 use super::{Beat, BeatKind};
 use crate::show::phrases::seconds;
-use crate::show::run::{Client, Stray};
+use crate::show::run::{ClientAttempt, DelayedMessage};
 use crate::show::words::{capital, message_name};
-use crate::sim::{Time, Topic, Way};
+use crate::sim::{Route, Time, Topic};
 
 impl CaptionWriter<'_> {
     /// A message of a client is held up or lost. `None`: it brings the lock, so the caption of that
     /// turn tells of it.
-    pub fn strayed(&self, client: &Client, at: Time) -> Option<Beat> {
+    pub fn delayed_message(&self, client: &ClientAttempt, at: Time) -> Option<Beat> {
         let mut turns = 0..self.run.turns.len();
         if turns.any(|turn| self.news_of(client, turn).is_some_and(|news| news.at == at)) {
             return None;
         }
         let id = client.id;
-        let stray = client.strays.iter().find(|stray| stray.at == at)?;
-        if stray.way == Way::ToStorage {
+        let delayed = client.delays.iter().find(|delayed| delayed.at == at)?;
+        if delayed.way == Route::ToStorage {
             let caption = format!("{id} sends its data. It never arrives.");
             return Some(great(BeatKind::Fault, at, caption));
         }
-        let message = capital(&message_name(id, stray.way, stray.topic, self.run.setup()));
-        let caption = match stray.by {
+        let message = capital(&message_name(id, delayed.way, delayed.topic, self.run.setup()));
+        let caption = match delayed.by {
             Some(by) => format!("{message} is held up for {}.", seconds(by)),
             None => format!("{message} is lost on its way."),
         };
@@ -30,7 +30,7 @@ impl CaptionWriter<'_> {
     }
 
     /// A client gets the lock, but does not hear of it, or only later.
-    pub fn granted_unheard(&self, client: &Client, turn: usize) -> Option<Beat> {
+    pub fn granted_unheard(&self, client: &ClientAttempt, turn: usize) -> Option<Beat> {
         let (id, news) = (client.id, self.news_of(client, turn)?);
         let what = match news.by {
             Some(by) => format!("held up for {}", seconds(by)),
@@ -41,7 +41,7 @@ impl CaptionWriter<'_> {
     }
 
     /// A client hears that it has the lock, which it should have known before.
-    pub fn heard_late(&self, client: &Client, at: Time) -> Option<Beat> {
+    pub fn heard_late(&self, client: &ClientAttempt, at: Time) -> Option<Beat> {
         let id = client.id;
         self.news_of(client, client.turn?)?;
         let caption = match self.run.has_lock(id, at) {
@@ -53,13 +53,13 @@ impl CaptionWriter<'_> {
 
     /// The message that tells a client of its turn, if it is held up or lost. `None` with several
     /// servers, because each sends its own.
-    fn news_of<'a>(&self, client: &'a Client, turn: usize) -> Option<&'a Stray> {
+    fn news_of<'a>(&self, client: &'a ClientAttempt, turn: usize) -> Option<&'a DelayedMessage> {
         let turn = self.run.turns.get(turn).filter(|turn| turn.client == client.id)?;
-        let is_news = |stray: &&Stray| {
-            stray.at == turn.span.from
-                && matches!(stray.way, Way::FromService(_))
-                && matches!(stray.topic, Topic::Grant | Topic::News)
+        let is_news = |delayed: &&DelayedMessage| {
+            delayed.at == turn.span.from
+                && matches!(delayed.way, Route::FromService(_))
+                && matches!(delayed.topic, Topic::Grant | Topic::News)
         };
-        client.strays.iter().find(is_news).filter(|_| self.run.servers().is_none())
+        client.delays.iter().find(is_news).filter(|_| self.run.servers().is_none())
     }
 }

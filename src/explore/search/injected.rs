@@ -4,7 +4,7 @@ use crate::sim::{Duration, Fault, FaultKind, Start, Time, limits};
 
 /// A fault that has begun.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Begun {
+pub struct InjectedFault {
     /// When it began.
     pub at: Time,
     /// Its start as a link has it.
@@ -15,7 +15,7 @@ pub struct Begun {
     pub length: Option<Duration>,
 }
 
-impl Begun {
+impl InjectedFault {
     /// The fault as a link lists it.
     pub fn fault(&self) -> Fault {
         let kind = self.length.map_or(self.kind, |length| self.kind.lasting(length));
@@ -27,12 +27,12 @@ impl Begun {
         self.is_open()
             || match self.kind {
                 FaultKind::Crash { .. }
-                | FaultKind::Cut { length: None, .. }
+                | FaultKind::Partition { length: None, .. }
                 | FaultKind::Split { length: None, .. } => true,
                 FaultKind::ServerCrash { down, .. } => down.is_none_or(|down| self.at + down > at),
                 FaultKind::Pause { .. }
                 | FaultKind::Delay { .. }
-                | FaultKind::Cut { length: Some(_), .. }
+                | FaultKind::Partition { length: Some(_), .. }
                 | FaultKind::Split { length: Some(_), .. }
                 | FaultKind::Jump { .. }
                 | FaultKind::SetClock { .. }
@@ -56,13 +56,13 @@ pub fn extent(kind: FaultKind) -> Duration {
     match kind {
         FaultKind::Crash { .. }
         | FaultKind::Delay { by: None, .. }
-        | FaultKind::Cut { length: None, .. }
+        | FaultKind::Partition { length: None, .. }
         | FaultKind::ServerCrash { down: None, .. }
         | FaultKind::Split { length: None, .. } => *limits::FAULT.end(),
         FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => by,
         FaultKind::Pause { .. }
         | FaultKind::Delay { .. }
-        | FaultKind::Cut { .. }
+        | FaultKind::Partition { .. }
         | FaultKind::ServerCrash { .. }
         | FaultKind::Failover
         | FaultKind::Split { .. } => kind.length(),
@@ -82,7 +82,9 @@ fn without_length(kind: FaultKind) -> FaultKind {
         FaultKind::Split { client, .. } => FaultKind::Split { client, length: none },
         FaultKind::SetClock { client, to, .. } => FaultKind::SetClock { client, to, by: length },
         FaultKind::Delay { client, way, .. } => FaultKind::Delay { client, way, by: none },
-        FaultKind::Cut { client, server, .. } => FaultKind::Cut { client, server, length: none },
+        FaultKind::Partition { client, server, .. } => {
+            FaultKind::Partition { client, server, length: none }
+        }
         FaultKind::Jump { server, .. } => FaultKind::Jump { server, by: length },
         FaultKind::ServerCrash { server, .. } => FaultKind::ServerCrash { server, down: none },
         FaultKind::Crash { .. } | FaultKind::Failover => kind,

@@ -18,8 +18,8 @@
 //! causes nothing.
 
 use crate::sim::{
-    ClientId, Duration, Ended, Event, EventKind, FaultKind, Node, Protocol, ServerId, Setup, Time,
-    Trace, Way,
+    ClientId, Duration, Ended, Event, EventKind, FaultKind, Node, Protocol, Route, ServerId, Setup,
+    Time, Trace,
 };
 
 /// Longer than any run.
@@ -224,11 +224,11 @@ impl<'a> Past<'a> {
         let usual = self.setup.params().latency + self.setup.params().jitter;
         let delays = self.setup.faults().into_iter().filter_map(|fault| match fault.kind {
             // The delay of a write is known from its event.
-            FaultKind::Delay { way: Way::ToStorage, .. } => None,
+            FaultKind::Delay { way: Route::ToStorage, .. } => None,
             FaultKind::Delay { by, .. } => Some(by.unwrap_or(FOR_EVER)),
             FaultKind::Pause { .. }
             | FaultKind::Crash { .. }
-            | FaultKind::Cut { .. }
+            | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }

@@ -19,7 +19,7 @@ use tokio::time::{Instant, sleep_until};
 const ON_ITS_WAY: usize = 1_024;
 
 /// A way to a server. It ends when this is dropped.
-pub struct Link {
+pub struct Proxy {
     address: SocketAddr,
     control: Arc<Control>,
     accepting: JoinHandle<()>,
@@ -40,9 +40,9 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Link {
+impl Proxy {
     /// Opens a way to `upstream` at an address on this machine.
-    pub async fn open(ip: IpAddr, upstream: SocketAddr, latency: Duration) -> Result<Link> {
+    pub async fn open(ip: IpAddr, upstream: SocketAddr, latency: Duration) -> Result<Proxy> {
         let listener =
             TcpListener::bind((ip, 0)).await.with_context(|| format!("no port is free on {ip}"))?;
         let address = listener.local_addr()?;
@@ -54,7 +54,7 @@ impl Link {
             generation: watch::Sender::new(0),
         });
         let accepting = tokio::spawn(accept(listener, control.clone()));
-        Ok(Link { address, control, accepting })
+        Ok(Proxy { address, control, accepting })
     }
 
     /// Where clients connect to.
@@ -62,7 +62,7 @@ impl Link {
         self.address
     }
 
-    /// Lets nothing through from now on, until there are as many calls of [`Link::restore`].
+    /// Lets nothing through from now on, until there are as many calls of [`Proxy::restore`].
     pub fn cut(&self) {
         self.control.cuts.send_modify(|cuts| *cuts += 1);
     }
@@ -84,7 +84,7 @@ impl Link {
     }
 }
 
-impl Drop for Link {
+impl Drop for Proxy {
     fn drop(&mut self) {
         self.accepting.abort();
         self.control.generation.send_modify(|generation| *generation += 1);
@@ -173,7 +173,7 @@ mod tests {
     const LATENCY: Duration = Duration::from_millis(2);
 
     /// A link to a server that sends back what it gets, and a connection over it.
-    async fn echo() -> (Link, TcpStream) {
+    async fn echo() -> (Proxy, TcpStream) {
         let listener = TcpListener::bind((HERE, 0)).await.expect("a free port");
         let upstream = listener.local_addr().expect("an address");
         tokio::spawn(async move {
@@ -184,7 +184,7 @@ mod tests {
                 });
             }
         });
-        let link = Link::open(HERE, upstream, LATENCY).await.expect("a link");
+        let link = Proxy::open(HERE, upstream, LATENCY).await.expect("a link");
         let stream = TcpStream::connect(link.address()).await.expect("a connection");
         (link, stream)
     }

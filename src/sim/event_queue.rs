@@ -9,7 +9,7 @@ use super::time::Time;
 
 /// Something that is going to happen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Happening {
+pub enum Scheduled {
     /// The fault with this number in the setup's list begins.
     FaultBegins(usize),
     /// A fault of this kind ends.
@@ -22,14 +22,14 @@ pub enum Happening {
     ClientTimer(ClientId, Timer),
 }
 
-impl Happening {
+impl Scheduled {
     /// Faults come first within a microsecond, then the nodes in their order.
     fn rank(&self) -> u64 {
         let node = match *self {
-            Happening::FaultBegins(_) | Happening::FaultEnds(_) => return 0,
-            Happening::Arrives(envelope) => envelope.to,
-            Happening::LeaseCheck(server, _) => Node::Server(server),
-            Happening::ClientTimer(client, _) => Node::Client(client),
+            Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => return 0,
+            Scheduled::Arrives(envelope) => envelope.to,
+            Scheduled::LeaseCheck(server, _) => Node::Server(server),
+            Scheduled::ClientTimer(client, _) => Node::Client(client),
         };
         match node {
             Node::Server(server) => u64::from(server.number()),
@@ -75,12 +75,12 @@ struct Entry {
     at: Time,
     /// Its place among what happens at the same time: by who handles it, then by order of creation.
     place: u64,
-    what: Happening,
+    what: Scheduled,
 }
 
 /// The queue of happenings: by time, then by who handles them, then by order of creation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Agenda {
+pub struct EventQueue {
     /// The latest first, so that what comes next is taken from the end.
     entries: Vec<Entry>,
     made: u32,
@@ -88,7 +88,7 @@ pub struct Agenda {
 
 /// Hashes what is to happen, and the order in which it was planned, which decides what comes first
 /// at the same time. How much has been planned before makes no difference.
-impl Hash for Agenda {
+impl Hash for EventQueue {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for entry in &self.entries {
             let older = self.entries.iter().filter(|other| other.place < entry.place).count();
@@ -98,16 +98,16 @@ impl Hash for Agenda {
     }
 }
 
-impl Agenda {
+impl EventQueue {
     /// Plans a happening.
-    pub fn plan(&mut self, at: Time, what: Happening) {
+    pub fn schedule(&mut self, at: Time, what: Scheduled) {
         self.made += 1;
         let place = what.rank() << u32::BITS | u64::from(self.made);
         self.insert(Entry { at, place, what });
     }
 
     /// Takes out what happens next, and when.
-    pub fn next(&mut self) -> Option<(Time, Happening)> {
+    pub fn next(&mut self) -> Option<(Time, Scheduled)> {
         self.entries.pop().map(|entry| (entry.at, entry.what))
     }
 
@@ -117,19 +117,19 @@ impl Agenda {
     }
 
     /// Whether something of a kind is to happen at the time of what happens next.
-    pub fn has_next(&self, is: impl Fn(&Happening) -> bool) -> bool {
+    pub fn has_next(&self, is: impl Fn(&Scheduled) -> bool) -> bool {
         let next = self.entries.iter().rev().take_while(|entry| Some(entry.at) == self.next_at());
         next.map(|entry| &entry.what).any(is)
     }
 
     /// When something of a kind is to happen first.
-    pub fn time_of(&self, is: impl Fn(&Happening) -> bool) -> Option<Time> {
+    pub fn time_of(&self, is: impl Fn(&Scheduled) -> bool) -> Option<Time> {
         self.entries.iter().rfind(|entry| is(&entry.what)).map(|entry| entry.at)
     }
 
     /// Moves something of a kind from the time `from` to the time `to`. Within its new microsecond,
     /// it gets the place that it would have if it had been planned for that time at first.
-    pub fn move_to(&mut self, from: Time, to: Time, is: impl Fn(&Happening) -> bool) {
+    pub fn move_to(&mut self, from: Time, to: Time, is: impl Fn(&Scheduled) -> bool) {
         let found = self.entries.iter().rposition(|entry| entry.at == from && is(&entry.what));
         if let Some(index) = found {
             let entry = self.entries.remove(index);
@@ -138,7 +138,7 @@ impl Agenda {
     }
 
     /// Cancels everything of a kind.
-    pub fn cancel(&mut self, is: impl Fn(&Happening) -> bool) {
+    pub fn cancel(&mut self, is: impl Fn(&Scheduled) -> bool) {
         self.entries.retain(|entry| !is(&entry.what));
     }
 
@@ -157,22 +157,22 @@ mod tests {
     #[test]
     fn within_a_microsecond_faults_come_first_then_servers_then_clients_then_the_older() {
         let at = Time::from_micros(5);
-        let timer = |client, timer| Happening::ClientTimer(client, timer);
-        let server = Happening::LeaseCheck(ServerId::FIRST, ClientId::A);
+        let timer = |client, timer| Scheduled::ClientTimer(client, timer);
+        let server = Scheduled::LeaseCheck(ServerId::FIRST, ClientId::A);
         let in_order = [
-            Happening::FaultBegins(0),
+            Scheduled::FaultBegins(0),
             server,
             timer(ClientId::A, Timer::Renew),
             timer(ClientId::A, Timer::Ask),
             timer(ClientId::B, Timer::Ask),
         ];
-        let mut agenda = Agenda::default();
+        let mut event_queue = EventQueue::default();
         for shuffled in [4, 2, 3, 1, 0] {
-            agenda.plan(at, in_order[shuffled]);
+            event_queue.schedule(at, in_order[shuffled]);
         }
-        agenda.plan(Time::ZERO, timer(ClientId::B, Timer::SendWrite));
-        let taken: Vec<Happening> =
-            std::iter::from_fn(|| agenda.next()).map(|(_, what)| what).collect();
+        event_queue.schedule(Time::ZERO, timer(ClientId::B, Timer::SendWrite));
+        let taken: Vec<Scheduled> =
+            std::iter::from_fn(|| event_queue.next()).map(|(_, what)| what).collect();
         assert_eq!(taken[0], timer(ClientId::B, Timer::SendWrite));
         assert_eq!(taken[1..], in_order);
     }

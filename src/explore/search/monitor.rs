@@ -1,6 +1,6 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
-use super::bounds::Badness;
+use super::bounds::Violation;
 use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params};
 
 /// Some clients.
@@ -32,7 +32,7 @@ impl Clients {
 
 /// What is known so far of whether a run goes wrong.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum Status {
     /// It does.
     Bad,
     /// It does not, whatever else happens.
@@ -44,9 +44,9 @@ pub enum Verdict {
 /// The judge, which decides whether a run goes wrong, and all that is needed to know that it cannot
 /// go wrong any more.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Watch {
+pub struct Monitor {
     judge: Judge,
-    bad: Badness,
+    bad: Violation,
     /// How many clients take part.
     clients: u32,
     /// Whether they can begin again. Then no attempt is known to be the last.
@@ -67,14 +67,14 @@ pub struct Watch {
     without_promise: Clients,
 }
 
-impl Watch {
+impl Monitor {
     /// Watches a run for one thing that can go wrong.
-    pub fn new(bad: Badness, params: &Params) -> Watch {
-        Watch {
+    pub fn new(bad: Violation, params: &Params) -> Monitor {
+        Monitor {
             judge: Judge::default(),
             bad,
             clients: params.clients.into(),
-            can_restart: params.again,
+            can_restart: params.retry_job,
             acquired: Clients::default(),
             sent: Clients::default(),
             spent: Clients::default(),
@@ -86,25 +86,25 @@ impl Watch {
     }
 
     /// What is known so far.
-    pub fn verdict(&self) -> Verdict {
+    pub fn status(&self) -> Status {
         if self.bad.is_in(self.judge.so_far()) {
-            return Verdict::Bad;
+            return Status::Bad;
         }
         let left = |gone: Clients| self.clients - gone.count();
         let is_good = match self.bad {
             // Two have to do it at once, and nobody gets the lock a second time.
-            Badness::Overlap => left(self.without_belief) < 2,
-            Badness::Double => left(self.without_promise) < 2,
-            Badness::Late => left(self.spent) == 0,
-            Badness::Overwritten => left(self.spent) == 0 || self.none_but_the_latest_is_left(),
+            Violation::BeliefOverlap => left(self.without_belief) < 2,
+            Violation::LeaseOverlap => left(self.without_promise) < 2,
+            Violation::Late => left(self.spent) == 0,
+            Violation::Overwritten => left(self.spent) == 0 || self.none_but_the_latest_is_left(),
             // If the last client that can write has not got the lock yet, it will read the newest
             // data first.
-            Badness::LostUpdate => {
+            Violation::LostUpdate => {
                 left(self.spent) == 0
                     || left(self.spent) == 1 && left(self.spent.union(self.acquired)) == 1
             }
         };
-        if is_good && !self.can_restart { Verdict::Good } else { Verdict::Open }
+        if is_good && !self.can_restart { Status::Good } else { Status::Open }
     }
 
     /// Whether all clients but one are done, and that one is the latest holder, or will be if it
@@ -122,7 +122,7 @@ impl Watch {
     }
 }
 
-impl Observer for Watch {
+impl Observer for Monitor {
     fn observe(&mut self, event: Event) {
         self.judge.observe(event);
         if let EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } =
