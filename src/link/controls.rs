@@ -72,11 +72,6 @@ impl Controls {
         self.0.unwrap_or_else(List::usual)
     }
 
-    /// Whether at least one control is locked.
-    pub fn has_lock(self) -> bool {
-        self.list().locked != 0
-    }
-
     /// Reads a list. Returns the controls, and the entries that name none. Controls that are not in
     /// the list are not shown, so a list with only wrong entries shows none.
     pub fn parse(text: &str) -> (Controls, Vec<&str>) {
@@ -135,7 +130,6 @@ mod tests {
         assert!(controls.has("pause") && !controls.is_locked("pause"));
         assert!(!controls.has("steps") && !controls.has("lease"));
         assert_eq!(controls.print(), "service:locked,pause");
-        assert!(controls.has_lock() && !Controls::default().has_lock());
         assert_eq!(Controls::parse("none"), (Controls::NONE, Vec::new()));
         assert_eq!(Controls::NONE.print(), "none");
     }

@@ -173,13 +173,13 @@ pub fn print(list: &FaultList) -> String {
 }
 
 /// Writes a list with words of two letters, which [`parse`] reads too.
-pub fn print_short(list: &FaultList) -> String {
+pub(crate) fn print_short(list: &FaultList) -> String {
     let faults = list.iter().map(|fault| write(fault, ENOUGH));
     faults.collect::<Vec<String>>().join(",")
 }
 
 /// Writes one entry of a list.
-pub fn print_fault(fault: &Fault) -> String {
+pub(crate) fn print_fault(fault: &Fault) -> String {
     write(fault, usize::MAX)
 }
 

@@ -11,7 +11,7 @@ use crate::sim::{
 };
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
-pub const FENCING: &str = "fencing";
+pub(crate) const FENCING: &str = "fencing";
 
 /// The key for another run that is shown beside this one, written as its differences from it.
 pub const COMPARE: &str = "compare";
@@ -66,7 +66,7 @@ const CLIENT_COUNTS: RangeInclusive<u32> =
 const LATEST: Duration = Duration::from_secs(3_600);
 
 /// The words for the numbers of servers that Redlock can have.
-pub const SERVER_COUNTS: &[&str] = &["3", "5", "7"];
+pub(crate) const SERVER_COUNTS: &[&str] = &["3", "5", "7"];
 
 fn always(_: &Params) -> bool {
     true

@@ -75,7 +75,7 @@ impl Value {
     }
 
     /// Whether it is on, if it is a switch.
-    pub fn switch(self) -> Option<bool> {
+    pub(crate) fn switch(self) -> Option<bool> {
         if let Value::Switch(on) = self { Some(on) } else { None }
     }
 }
@@ -171,7 +171,7 @@ impl Kind {
     }
 
     /// Writes a value with shorter words, which [`Kind::parse`] reads too.
-    pub fn print_short(&self, value: Value) -> String {
+    pub(crate) fn print_short(&self, value: Value) -> String {
         match value {
             Value::Faults(list) => faults::print_short(&list),
             _ => self.print(value),

@@ -136,7 +136,7 @@ impl TimeAxis {
     }
 
     /// Where time is torn: the left and the right edge of each place, in pixels.
-    pub fn tears(&self) -> impl Iterator<Item = (f64, f64)> {
+    pub(crate) fn tears(&self) -> impl Iterator<Item = (f64, f64)> {
         self.pieces.iter().filter(|piece| piece.is_torn).map(|piece| (piece.left, piece.right))
     }
 

@@ -13,7 +13,7 @@ impl Rgb {
     }
 
     /// The colour as CSS writes it.
-    pub fn hex(self) -> String {
+    pub(crate) fn hex(self) -> String {
         let Rgb(red, green, blue) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
@@ -158,7 +158,7 @@ impl Ink {
     }
 
     /// The CSS custom property that holds the colour on the page.
-    pub fn property(self) -> String {
+    pub(crate) fn property(self) -> String {
         let name = match self {
             Ink::Paper => "paper",
             Ink::Ink => "ink",

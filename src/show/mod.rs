@@ -36,7 +36,7 @@ pub use picture::{
 };
 pub use poster::poster;
 pub use question::{Answer, Gap, Question};
-pub use run::{Interval, NEVER, Run};
+pub use run::{Interval, Run};
 pub use scene::{Held, Place, Scene, Shown};
 pub use shape::{Look, Pen, Point, Shape, Text, width};
 pub use status::status;

@@ -35,7 +35,7 @@ pub fn paint<B: DrawingBackend>(
     shapes.iter().try_for_each(|shape| brush.shape(shape))
 }
 
-/// A picture as an SVG element for a page that sets the colours of [`Ink::property`].
+/// A picture as an SVG element for a page that sets the colours of each [`Ink`].
 pub fn svg(picture: &Picture, label: &str) -> String {
     // The backend takes numbers for colours, so each ink goes in as its place in the list.
     let inks: Vec<Ink> = Ink::all().collect();

@@ -32,7 +32,7 @@ pub fn number(number: usize) -> String {
 }
 
 /// Whose something is: "A’s", "A’s and B’s".
-pub fn owners(clients: &[ClientId]) -> String {
+pub(crate) fn owners(clients: &[ClientId]) -> String {
     list(&clients.iter().map(|client| format!("{client}’s")).collect::<Vec<String>>())
 }
 
@@ -47,7 +47,7 @@ pub fn check(policy: Policy) -> &'static str {
 }
 
 /// What a write carries that the storage can compare: a token, or the version that was read.
-pub fn carried(write: &Write, setup: &Setup) -> String {
+pub(crate) fn carried(write: &Write, setup: &Setup) -> String {
     match setup.params().storage {
         Policy::Conditional => format!("v{}", write.base),
         Policy::Any | Policy::Fencing | Policy::Value => {

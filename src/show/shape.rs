@@ -103,12 +103,12 @@ impl Look {
     }
 
     /// The same with an edge.
-    pub fn edge(self, ink: Ink, width: f64) -> Look {
+    pub(crate) fn edge(self, ink: Ink, width: f64) -> Look {
         Look { edge: Some(Pen::new(ink, width)), ..self }
     }
 
     /// The same with an edge of dashes.
-    pub fn dashed(self, ink: Ink, width: f64, dashes: (f64, f64)) -> Look {
+    pub(crate) fn dashed(self, ink: Ink, width: f64, dashes: (f64, f64)) -> Look {
         Look { edge: Some(Pen { ink, width, dashes: Some(dashes) }), ..self }
     }
 }

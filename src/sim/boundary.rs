@@ -17,7 +17,7 @@ pub struct Boundary {
 
 /// A search for all boundaries between two values, by sampling and bisection.
 ///
-/// It runs nothing itself: [`next_value`](Boundaries::next_value) names the value to try next, and
+/// It runs nothing itself: `next_value` names the value to try next, and
 /// [`record`](Boundaries::record) takes how the run ends with it. So the caller can stop in between.
 ///
 /// If the headline changes and changes back between two samples, neither change is found.
@@ -55,7 +55,7 @@ impl Boundaries {
     }
 
     /// The value to try next, or `None` if all boundaries have been found.
-    pub fn next_value(&self) -> Option<Duration> {
+    pub(crate) fn next_value(&self) -> Option<Duration> {
         if self.found.is_empty() {
             return Some(self.least);
         }
@@ -65,7 +65,7 @@ impl Boundaries {
         }
     }
 
-    /// Takes how the run ends with the value that [`next_value`](Boundaries::next_value) names.
+    /// Takes how the run ends with the value that `next_value` names.
     pub fn record(&mut self, class: OutcomeClass) {
         let Some(value) = self.next_value() else {
             return;

@@ -279,7 +279,7 @@ pub enum EventKind {
 
 impl EventKind {
     /// Whether the client that acts stops believing that it holds the lock.
-    pub fn ends_belief(&self) -> bool {
+    pub(crate) fn ends_belief(&self) -> bool {
         matches!(
             self,
             EventKind::LearnedLoss { heeded: true, .. }
@@ -291,7 +291,7 @@ impl EventKind {
     }
 
     /// The client that still talks to the old primary after a replica has taken its place.
-    pub fn left_behind(&self) -> Option<ClientId> {
+    pub(crate) fn left_behind(&self) -> Option<ClientId> {
         match self {
             EventKind::LivesOn { client, .. } => Some(*client),
             _ => None,
@@ -299,7 +299,7 @@ impl EventKind {
     }
 
     /// Whether the client that acts may not rely on the lock any longer.
-    pub fn ends_promise(&self) -> bool {
+    pub(crate) fn ends_promise(&self) -> bool {
         matches!(self, EventKind::PromiseOver | EventKind::Releasing)
     }
 }

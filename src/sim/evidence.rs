@@ -40,7 +40,7 @@ pub struct Proof {
 
 impl Trace {
     /// The facts that are so in this run, the worst first, with their proofs.
-    pub fn proofs(&self) -> Vec<Proof> {
+    pub(crate) fn proofs(&self) -> Vec<Proof> {
         let proof = |&fact: &Fact| Proof { fact, events: Vec::new() };
         let mut proofs: Vec<Proof> = Fact::ALL.iter().map(proof).collect();
         let mut judge = Judge::default();

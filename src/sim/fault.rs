@@ -18,7 +18,7 @@ pub struct Fault {
 
 impl Fault {
     /// Whether its start and its length are within their [`limits`].
-    pub fn is_in_range(&self) -> bool {
+    pub(crate) fn is_in_range(&self) -> bool {
         let start = match self.start {
             Start::At(at) => at,
             Start::After { offset, .. } => Time::ZERO + offset,

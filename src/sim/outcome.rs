@@ -145,7 +145,7 @@ impl Outcome {
     }
 
     /// Whether a live client never got the lock, or nobody wrote.
-    pub fn is_stuck(&self) -> bool {
+    pub(crate) fn is_stuck(&self) -> bool {
         !self.waiting.is_empty() || !self.dropped.is_empty() || self.accepted == 0
     }
 
@@ -273,14 +273,14 @@ impl Judge {
 
     /// Whether the stored value is that of a later holder than this client. Nobody is later than a
     /// client that never held the lock.
-    pub fn is_superseded(&self, client: ClientId) -> bool {
+    pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
         let mine = self.clients[client.index()].turn;
         mine > 0 && self.stored_turn > mine
     }
 
     /// Whether an accepted write that arrives now from this client would be late and replace the
     /// value of a later holder.
-    pub fn overwrites(&self, client: ClientId) -> bool {
+    pub(crate) fn overwrites(&self, client: ClientId) -> bool {
         self.is_late(client) && self.is_superseded(client)
     }
 

@@ -30,7 +30,7 @@ pub struct Job {
 
 impl Params {
     /// How the job of client A differs from the others'.
-    pub fn job_of_a(&self) -> JobOfA {
+    pub(crate) fn job_of_a(&self) -> JobOfA {
         match self.scenario {
             Scenario::CheckPause => JobOfA::Checks,
             Scenario::Overrun => JobOfA::Works,

@@ -141,7 +141,7 @@ impl Params {
     }
 
     /// Whether the seed makes a difference.
-    pub fn is_random(&self) -> bool {
+    pub(crate) fn is_random(&self) -> bool {
         self.profile().is_random || !self.jitter.is_zero()
     }
 
@@ -155,7 +155,7 @@ impl Params {
     }
 
     /// Whether the clients and servers that a fault needs take part.
-    pub fn has_place_for(&self, fault: &Fault) -> bool {
+    pub(crate) fn has_place_for(&self, fault: &Fault) -> bool {
         let client = |client: ClientId| client.index() < usize::from(self.clients);
         let profile = self.profile();
         let server = |server: ServerId| server.index() < usize::from(profile.servers);

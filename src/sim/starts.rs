@@ -34,7 +34,7 @@ impl Starts {
     }
 
     /// Whether all of them are within their limits.
-    pub fn are_in_range(&self) -> bool {
+    pub(crate) fn are_in_range(&self) -> bool {
         self.iter().all(|start| limits::START.contains(start))
     }
 }

@@ -65,7 +65,7 @@ impl Trace {
 
     /// Whether the run has so many events that many runs like it would take too long. Clients that
     /// never get the lock may ask for it for ten minutes.
-    pub fn is_long(&self) -> bool {
+    pub(crate) fn is_long(&self) -> bool {
         self.events.len() > 2_000
     }
 

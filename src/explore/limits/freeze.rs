@@ -3,6 +3,8 @@
 //! A freeze is worst if it begins right before the holder would have done something. So it is tried
 //! before each step of the run. The holder runs alone: a waiter does not change when a lease ends.
 
+use std::ops::Range;
+
 use super::{A, B, MICROSECOND, aligned, setup, slowest, with_fault};
 use crate::sim::{
     Duration, Ended, Event, EventKind, Fault, FaultKind, Node, Observer, Params, Protocol,
@@ -28,9 +30,11 @@ impl Onset {
 pub struct Holder {
     /// Its runs without faults, at the worst offsets from the service's ticks.
     runs: Vec<Params>,
-    /// With jitter, a client cannot know when the service started its lease. Then only the lease by
-    /// its own clock counts, which ends sooner.
-    has_jitter: bool,
+    /// Added to every freeze. The round trip before it may have been fast, and then the lease began
+    /// sooner than on the slowest network.
+    margin: Duration,
+    /// The middle of long work, in which each renewal is like the first ones.
+    steady: Range<Time>,
 }
 
 impl Holder {
@@ -41,7 +45,7 @@ impl Holder {
         if profile.is_random && matches!(profile.protocol, Protocol::Sessions(_)) {
             run.seed = SLOWEST_SEED;
         }
-        let events = Trace::of(setup(alone(run))).events;
+        let Trace { events, end, .. } = Trace::of(setup(alone(run)));
         let mut ends = events.iter().filter_map(|event| match event.kind {
             EventKind::Acquired { until, .. } | EventKind::Extended { until } => Some(until),
             _ => None,
@@ -54,7 +58,8 @@ impl Holder {
             .chain([run])
             .collect::<Vec<Params>>();
         runs.dedup();
-        Holder { runs, has_jitter: !lock.jitter.is_zero() }
+        let edge = profile.granted_lease * 3 + profile.cycle;
+        Holder { runs, margin: lock.jitter * 2, steady: Time::ZERO + edge..end - edge }
     }
 
     /// Whether a freeze of this length never costs the lock.
@@ -74,7 +79,7 @@ impl Holder {
                     longest = bisect(longest, |length| self.keeps_lock(world, at, length));
                     worst = Onset { run, start: Start::At(at) };
                 }
-                true
+                !longest.is_zero() || self.keeps_lock(world, at, longest)
             });
             if !is_healthy {
                 return (None, Onset { run, ..worst });
@@ -87,9 +92,11 @@ impl Holder {
     /// and the run without a freeze kept the lock.
     fn each_step(&self, run: Params, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
         let mut world = World::new(setup(alone(run)));
-        let mut monitor = LeaseMonitor::new(self.has_jitter);
+        let mut monitor = LeaseMonitor::default();
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
-            let is_step = at > world.now() && world.may_concern(|node| node == Node::Client(A));
+            let is_step = at > world.now()
+                && !self.steady.contains(&at)
+                && world.may_concern(|node| node == Node::Client(A));
             // With a rest of its work left, a client can still hear bad news before it writes.
             let sooner =
                 world.is_working(A).then(|| at - MICROSECOND).filter(|it| *it > world.now());
@@ -102,10 +109,11 @@ impl Holder {
     }
 
     fn keeps_lock(&self, world: &World, at: Time, length: Duration) -> bool {
+        let length = length + self.margin;
         if length.is_zero() {
             return true;
         }
-        let (mut world, mut monitor) = (world.clone(), LeaseMonitor::new(self.has_jitter));
+        let (mut world, mut monitor) = (world.clone(), LeaseMonitor::default());
         world.inject(at, FaultKind::Pause { client: A, length }, &mut monitor);
         // The first answer after the freeze can be an old one. With the second, the holder has
         // recovered.
@@ -121,7 +129,7 @@ fn alone(run: Params) -> Params {
 /// The most whole milliseconds below `too_long` that pass.
 fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
     let (mut good, mut bad) = (0, too_long.as_millis());
-    while bad - good > 1 {
+    while bad > good + 1 {
         let middle = good.midpoint(bad);
         if passes(Duration::from_millis(middle)) { good = middle } else { bad = middle }
     }
@@ -129,16 +137,10 @@ fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
 }
 
 /// Watches whether the holder keeps its lock until it releases it.
+#[derive(Default)]
 struct LeaseMonitor {
-    by_own_clock: bool,
     renewals: u32,
     is_kept: Option<bool>,
-}
-
-impl LeaseMonitor {
-    fn new(by_own_clock: bool) -> LeaseMonitor {
-        LeaseMonitor { by_own_clock, renewals: 0, is_kept: None }
-    }
 }
 
 impl Observer for LeaseMonitor {
@@ -149,7 +151,6 @@ impl Observer for LeaseMonitor {
             EventKind::GaveUp { .. }
             | EventKind::LearnedLoss { .. }
             | EventKind::Refused { .. } => Some(false),
-            EventKind::PromiseOver if self.by_own_clock => Some(false),
             _ => None,
         });
     }

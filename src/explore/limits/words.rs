@@ -7,7 +7,7 @@ use crate::sim::{Duration, Params};
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "There are two clients and one fault, at its worst moment. The holder \
     got the lock without waiting; after a wait in a queue, up to a third of its lease can be used up. \
-    With jitter, every message is as slow as it can be. There is no safety margin: add your own.";
+    With jitter, the worst delays count. Add a safety margin of your own.";
 
 /// One answer in the table of limits.
 pub struct Row {

@@ -236,7 +236,7 @@ impl Axes {
     }
 
     /// Whether both settings make a difference to a run.
-    pub fn matter(self, params: &Params) -> bool {
+    pub(crate) fn matter(self, params: &Params) -> bool {
         self.across.of(params).is_some() && self.up.of(params).is_some()
     }
 

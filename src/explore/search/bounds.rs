@@ -101,7 +101,7 @@ impl Kinds {
     pub const ALL: Kinds = Kinds(u16::MAX >> (u16::BITS as usize - SearchedFault::ALL.len()));
     /// The kinds that are tried by default. Lost messages are not, because there are so many of
     /// them, and the last two kinds are rare.
-    pub const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
+    pub(crate) const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
     /// None of them.
     pub const NONE: Kinds = Kinds(0);
 

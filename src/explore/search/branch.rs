@@ -14,8 +14,8 @@ pub enum InjectionPoint {
     /// Before the next event, which happens at this time.
     Step(Time),
     /// Between a client's decision to write and its write. Nothing can end there. A link can name
-    /// this place only in the first attempt. Later, only a delay can begin here, by its time.
-    Write(ClientId, Attempt),
+    /// this place only before a client's first write. Later, only a delay can begin here, by its time.
+    Write { client: ClientId, is_first: bool },
 }
 
 /// Whether a fault is to begin at a place.
@@ -202,8 +202,8 @@ impl Branch {
             .about_to_write()
             .find(|(id, attempt)| self.at_write[id.index()] != Some(*attempt));
         if let Some((client, attempt)) = writer {
-            self.at_write[client.index()] = Some(attempt);
-            return Some(InjectionPoint::Write(client, attempt));
+            let is_first = self.at_write[client.index()].replace(attempt).is_none();
+            return Some(InjectionPoint::Write { client, is_first });
         }
         self.world.next_at().filter(|at| *at > self.world.now()).map(InjectionPoint::Step)
     }
@@ -248,7 +248,7 @@ impl Branch {
     pub fn beginning(&self, kind: FaultKind, here: InjectionPoint) -> Beginning {
         let at = match here {
             InjectionPoint::Step(at) => at,
-            InjectionPoint::Write(..) => self.world.now(),
+            InjectionPoint::Write { .. } => self.world.now(),
         };
         let goes_on = |begun: &InjectedFault| is_same_place(begun.kind, kind) && begun.goes_on(at);
         if at > limits::LATEST || self.faults.iter().flatten().any(goes_on) {
@@ -256,9 +256,9 @@ impl Branch {
         }
         match here {
             InjectionPoint::Step(_) => self.beginning_before_a_step(kind),
-            InjectionPoint::Write(writer, attempt) => match kind {
+            InjectionPoint::Write { client: writer, is_first } => match kind {
                 FaultKind::Pause { client, .. } | FaultKind::Crash { client }
-                    if client == writer && attempt == Attempt::FIRST =>
+                    if client == writer && is_first =>
                 {
                     Beginning::Possible
                 }
@@ -337,10 +337,10 @@ impl Branch {
     pub fn begin(&mut self, kind: FaultKind, here: InjectionPoint) {
         let (at, start) = match here {
             InjectionPoint::Step(at) => (at, Start::At(at)),
-            InjectionPoint::Write(_, attempt) if attempt != Attempt::FIRST => {
+            InjectionPoint::Write { is_first: false, .. } => {
                 (self.world.now(), Start::At(self.world.now()))
             }
-            InjectionPoint::Write(client, _) => {
+            InjectionPoint::Write { client, is_first: true } => {
                 let (anchor, offset) = (Anchor::Write, Duration::ZERO);
                 (self.world.now(), Start::After { client, anchor, offset })
             }

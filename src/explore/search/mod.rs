@@ -15,7 +15,7 @@
 //! let found = search.findings();
 //! let params = found.counterexample.expect("nothing holds a late write back");
 //! let setup = Setup::new(params).expect("what is found can be run");
-//! assert!(bounds.bad.is_in(&Outcome::of(setup)));
+//! assert!(bounds.violation.is_in(&Outcome::of(setup)));
 //! ```
 //!
 //! The search goes through one run after the other, and clones the running

@@ -44,12 +44,12 @@ impl Scope {
     }
 
     /// Whether the setup's scenario has faults that are left out.
-    pub fn leaves_faults_out(&self) -> bool {
+    pub(crate) fn leaves_faults_out(&self) -> bool {
         self.base.faults().is_empty() && !self.setup.faults().is_empty()
     }
 
     /// Why none of the faults that are asked for can be added, if none can.
-    pub fn why_nothing(&self) -> Option<&'static str> {
+    pub(crate) fn why_nothing(&self) -> Option<&'static str> {
         if room(&self.base) == 0 {
             Some("the run has as many faults as it can have")
         } else if self.bounds.max_faults > 0 && self.bounds.kinds == Kinds::NONE {

@@ -30,7 +30,7 @@ pub struct Handle {
 
 impl Handle {
     /// Whether it is the end of A's fault.
-    pub fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         self.kind == HandleKind::Pause
     }
 }

@@ -20,7 +20,7 @@ mod storage;
 mod time;
 mod writes;
 
-pub use comparison::has_same_clients;
+pub(crate) use comparison::has_same_clients;
 pub use handles::{Grip, Handle, HandleKind, handles};
 pub use lanes::{Lane, Lanes};
 
@@ -51,7 +51,7 @@ impl Form {
     const ROOMY: f64 = 600.0;
 
     /// The form on the page, by its width.
-    pub fn on_page(width: f64) -> Form {
+    pub(crate) fn on_page(width: f64) -> Form {
         if width < Form::ROOMY { Form::Phone } else { Form::Wide }
     }
 

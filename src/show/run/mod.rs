@@ -109,7 +109,7 @@ impl Run {
     }
 
     /// What a client did at a moment.
-    pub fn client_at(&self, id: ClientId, at: Time) -> &ClientAttempt {
+    pub(crate) fn client_at(&self, id: ClientId, at: Time) -> &ClientAttempt {
         let later = self.later.iter().rfind(|client| client.id == id && client.from <= at);
         later.unwrap_or(self.client(id))
     }
@@ -121,7 +121,7 @@ impl Run {
     }
 
     /// A client's own turn with the lock.
-    pub fn turn_of(&self, id: ClientId) -> Option<&Turn> {
+    pub(crate) fn turn_of(&self, id: ClientId) -> Option<&Turn> {
         self.client(id).turn.map(|turn| &self.turns[turn])
     }
 
@@ -131,7 +131,7 @@ impl Run {
     }
 
     /// On how many servers a client still has its key right after a moment.
-    pub fn servers_left(&self, id: ClientId, at: Time) -> usize {
+    pub(crate) fn servers_left(&self, id: ClientId, at: Time) -> usize {
         let has = |key: &&Key| key.client == id && key.span.from <= at && key.span.to > at;
         self.keys.iter().filter(has).count()
     }
@@ -157,7 +157,7 @@ impl Run {
     }
 
     /// Whether a write took much longer than messages do.
-    pub fn is_slow(&self, write: &Write, arrived: Time) -> bool {
+    pub(crate) fn is_slow(&self, write: &Write, arrived: Time) -> bool {
         let params = self.setup().params();
         let usual = (params.latency + params.jitter) * 3;
         arrived.since(write.sent) > usual.max(Duration::from_millis(300))
@@ -174,7 +174,7 @@ impl Run {
     }
 
     /// The first late write that was refused.
-    pub fn first_late_refusal(&self) -> Option<&Refused> {
+    pub(crate) fn first_late_refusal(&self) -> Option<&Refused> {
         self.refused.iter().find(|refused| refused.late)
     }
 
@@ -184,17 +184,17 @@ impl Run {
     }
 
     /// Whether a client has the lock at a moment, by the account of the service.
-    pub fn has_lock(&self, client: ClientId, at: Time) -> bool {
+    pub(crate) fn has_lock(&self, client: ClientId, at: Time) -> bool {
         self.turns.iter().any(|turn| turn.client == client && turn.span.contains(at))
     }
 
     /// Whether the last lease that a client knew of was over at a moment.
-    pub fn is_lease_over(&self, client: ClientId, at: Time) -> bool {
+    pub(crate) fn is_lease_over(&self, client: ClientId, at: Time) -> bool {
         self.lease_end(client, at).is_some_and(|end| end <= at)
     }
 
     /// The end of the last lease that a client knew of at a moment.
-    pub fn lease_end(&self, client: ClientId, at: Time) -> Option<Time> {
+    pub(crate) fn lease_end(&self, client: ClientId, at: Time) -> Option<Time> {
         let events = self.trace.events.iter().rev();
         let mut own = events.filter(|event| event.at <= at && event.client() == Some(client));
         own.find_map(|event| match event.kind {
@@ -204,18 +204,12 @@ impl Run {
     }
 
     /// The first late write that was accepted.
-    pub fn first_late_save(&self) -> Option<&Saved> {
+    pub(crate) fn first_late_save(&self) -> Option<&Saved> {
         self.saved.iter().find(|saved| saved.late)
     }
 
-    /// Who is still waiting when the run ends, or was dropped from the queue.
-    pub fn never_got_it(&self) -> Vec<ClientId> {
-        let outcome = &self.trace.outcome;
-        union(outcome.waiting.iter().chain(&outcome.dropped).copied())
-    }
-
     /// What happened to the lock service at the moment at which a turn ended.
-    pub fn service_fault_at(&self, at: Time) -> Option<&ServiceFault> {
+    pub(crate) fn service_fault_at(&self, at: Time) -> Option<&ServiceFault> {
         self.service_faults.iter().find(|fault| fault.span.from == at)
     }
 

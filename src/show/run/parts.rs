@@ -11,7 +11,7 @@ use crate::sim::{
 pub struct Interval {
     /// Its first moment.
     pub from: Time,
-    /// The first moment after it, or [`NEVER`].
+    /// The first moment after it, or `NEVER`.
     pub to: Time,
 }
 
@@ -219,15 +219,8 @@ pub struct LeaseOverlap {
 
 impl ClientAttempt {
     /// Whether it is frozen at a moment.
-    pub fn is_frozen(&self, at: Time) -> bool {
+    pub(crate) fn is_frozen(&self, at: Time) -> bool {
         self.freezes.iter().any(|freeze| freeze.contains(at))
-    }
-
-    /// For how long it was frozen while it had the lock, or thought so.
-    pub fn frozen_with_lock(&self) -> Duration {
-        let got = self.got.unwrap_or(NEVER);
-        let freezes = self.freezes.iter().filter(|freeze| freeze.from >= got);
-        freezes.fold(Duration::ZERO, |sum, freeze| sum + freeze.length())
     }
 
     /// For how long it worked, frozen or not, until it sent its data.
@@ -241,7 +234,7 @@ impl ClientAttempt {
     }
 
     /// Whether it went on as if it had the lock, for long enough to matter.
-    pub fn goes_on_without_lock(&self) -> bool {
+    pub(crate) fn goes_on_without_lock(&self) -> bool {
         self.lost.is_some_and(|lost| {
             self.sent.is_some_and(|sent| sent > lost)
                 || self.done.since(lost) > Duration::from_millis(100)
@@ -249,7 +242,7 @@ impl ClientAttempt {
     }
 
     /// Finds its turn with the lock, and when it had lost it.
-    pub fn find_loss(&mut self, turns: &[Turn]) {
+    pub(crate) fn find_loss(&mut self, turns: &[Turn]) {
         let Some(got) = self.got else {
             return;
         };

@@ -213,7 +213,7 @@ impl Beat {
     }
 
     /// Whether data is lost, or a write is refused.
-    pub fn is_hit(&self) -> bool {
+    pub(crate) fn is_hit(&self) -> bool {
         matches!(self.kind, BeatKind::Loss | BeatKind::Refusal)
     }
 }

@@ -47,7 +47,7 @@ impl World {
 
     /// Whether anything that happens at the next time may concern one of these nodes. A fault may
     /// happen to anybody, and without latency one thing may lead to any other.
-    pub fn may_concern(&self, is: impl Fn(Node) -> bool) -> bool {
+    pub(crate) fn may_concern(&self, is: impl Fn(Node) -> bool) -> bool {
         self.setup.params().latency.is_zero()
             || self.faults.are_to_come()
             || self.event_queue.has_next(|what| match *what {
@@ -64,7 +64,7 @@ impl World {
     }
 
     /// Whether a clock that is set shows the new time at once.
-    pub fn steps_clocks(&self) -> bool {
+    pub(crate) fn steps_clocks(&self) -> bool {
         self.setup.params().clock == ClockSetting::Step
     }
 
@@ -77,7 +77,7 @@ impl World {
     }
 
     /// Whether a client is in the midst of its work, so that it matters when exactly it is stopped.
-    pub fn is_working(&self, client: ClientId) -> bool {
+    pub(crate) fn is_working(&self, client: ClientId) -> bool {
         self.clients.get(client.index()).is_some_and(|client| client.is_in_its_work())
     }
 
@@ -87,7 +87,7 @@ impl World {
     }
 
     /// Whether the pauses of a client have kept it from something.
-    pub fn has_held_back(&self, client: ClientId) -> bool {
+    pub(crate) fn has_held_back(&self, client: ClientId) -> bool {
         self.clients.get(client.index()).is_some_and(|client| client.is_held_back())
     }
 
@@ -102,7 +102,7 @@ impl World {
         self.inject_now(kind, observer);
     }
 
-    /// When a fault that was [struck](World::strike) at `begun` will end, as things stand now.
+    /// When a fault that was [injected](World::inject) at `begun` will end, as things stand now.
     /// There is no such time if it does not end, nor for the delay of a write that is not on its
     /// way, or of another message.
     pub fn end_of(&self, begun: Time, kind: FaultKind) -> Option<Time> {
@@ -124,7 +124,7 @@ impl World {
         }
     }
 
-    /// Settles that a fault which was struck at `begun` ends at `to`, no later than it would have
+    /// Settles that a fault which was injected at `begun` ends at `to`, no later than it would have
     /// done otherwise, and not before the next thing happens. Returns how long it lasts.
     pub fn settle(&mut self, begun: Time, kind: FaultKind, to: Time) -> Duration {
         let end = self.end_of(begun, kind).unwrap_or(to);

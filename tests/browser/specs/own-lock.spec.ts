@@ -6,25 +6,25 @@ import { axe, complaints, open, says, scrollsSideways } from "../simulator";
 const question = (page: Page, name: string) => page.locator("details.ask").filter({ hasText: name });
 const answer = (page: Page, name: string) => question(page, name).locator("summary strong");
 
-const LEASE = "How long should my lease be?";
-const MAP = "Where does it begin to go wrong?";
-const SEARCH = "Can my lock lose data?";
+const MAP = "How does the run above end with other lengths?";
+const SEARCH = "Does a search with one more fault find lost data?";
 
-test("each question shows its answer before it is opened, and the answers follow the run", async ({ page }) => {
+const limits = (page: Page) => page.locator(".limits table a");
+
+test("the answers are there before anything is opened, and they follow the run", async ({ page }) => {
   await page.goto("./");
-  await expect(answer(page, LEASE)).toHaveText("6 s");
-  await expect(answer(page, MAP)).toHaveText("At 5 s");
+  await expect(limits(page)).toHaveText(["9 s", "4.3 s", "8.3 s", "5.6 s", "9.6 s", "Yes", "Yes"]);
   await expect(answer(page, SEARCH)).toHaveText("Yes");
   await open(page, "storage=conditional");
-  await page.locator("#own").scrollIntoViewIfNeeded();
-  await expect(answer(page, MAP)).toHaveText("Nowhere", { timeout: 20_000 });
+  await page.locator("#answers").scrollIntoViewIfNeeded();
+  await expect(limits(page).last()).toHaveText("No", { timeout: 20_000 });
   await expect(answer(page, SEARCH)).toHaveText("No", { timeout: 20_000 });
 });
 
 test("pressing a question opens it at once, and closes the one before", async ({ page }) => {
   // The first one is pressed before the program has loaded.
   await page.goto("./");
-  for (const [name, word] of [[LEASE, "lease"], [MAP, "map"], [SEARCH, "search"], [LEASE, "lease"]] as const) {
+  for (const [name, word] of [[MAP, "map"], [SEARCH, "search"], [MAP, "map"]] as const) {
     await question(page, name).locator("summary").first().click();
     await expect(page).toHaveURL(new RegExp(`ask=${word}`));
     await expect(question(page, name)).toHaveAttribute("open", "");
@@ -32,27 +32,44 @@ test("pressing a question opens it at once, and closes the one before", async ({
   }
 });
 
-test("the suggested lease follows from the reader's own pauses, and can be used for the run", async ({ page }) => {
-  test.slow();
-  await open(page);
-  await question(page, LEASE).locator("summary").first().click();
-  await page.getByRole("textbox", { name: "Median pause, in milliseconds" }).fill("400");
-  await page.keyboard.press("Enter");
-  await expect(page).toHaveURL(/\?ask=lease/);
-  await expect(answer(page, LEASE)).not.toHaveText(/^(…|6 s)$/, { timeout: 60_000 });
-  const lease = await answer(page, LEASE).textContent();
-  await page.getByRole("button", { name: `Use a lease of ${lease}` }).click();
-  await expect(says(page)).toHaveText(`A lease of ${lease} holds.`);
-  await expect(page.getByRole("textbox", { name: "How long the lease lasts, in seconds" })).toHaveValue(lease!.replace(/\D*$/, ""));
+test("the lease that fits follows from the reader's numbers, and using it changes nothing else", async ({ page }) => {
+  await open(page, "ask=lease");
+  await page.getByRole("combobox", { name: "My service" }).selectOption("redis");
+  for (const [name, value] of [["My lease", "60"], ["Length of my job", "40"], ["My longest freeze", "12"]]) {
+    await page.getByRole("textbox", { name }).fill(value);
+    await page.keyboard.press("Enter");
+  }
+  await page.getByRole("button", { name: "Use a lease of 53 s" }).click({ timeout: 20_000 });
+  await expect(page).toHaveURL(/\?service=redis&lease=53&pause=12&work=40&ask=lease$/);
+  await expect(page.locator("#limits-summary")).toBeFocused();
+  await expect(page.locator("#limits-summary")).toBeInViewport();
+  await expect(says(page)).toHaveText("Nothing is lost.");
 });
 
-test("measured pauses can be pasted, and lines that cannot be read are named", async ({ page }) => {
+test("an answer opens the run at that limit, and the focus follows", async ({ page }) => {
+  await open(page, "work=40&pause=12&lease=10&ask=lease");
+  await page.getByRole("link", { name: "6.6 s" }).click();
+  await expect(page).toHaveURL(/faults=pause:A:[\d.]+:6\.666/);
+  await expect(says(page)).toHaveText("Nothing is lost.");
+  await expect(page.locator("#simulator .play")).toBeFocused();
+  await expect(page.locator("#simulator .play")).toBeInViewport();
+});
+
+test("a number that is ambiguous or too large is explained beside its field", async ({ page }) => {
   await open(page, "ask=lease");
-  await page.getByText("I have measurements").click();
-  const area = question(page, LEASE).locator("textarea");
-  await area.fill("12ms\n1.5 s\nnonsense\n300us");
-  await expect(question(page, LEASE).locator("ul.complaints")).toContainText("nonsense");
-  await expect(page).toHaveURL(/ask=lease/);
+  const work = page.getByRole("textbox", { name: "Length of my job" });
+  const error = page.locator("#own-lock").getByRole("alert");
+  for (const [typed, why] of [["12,000", "is ambiguous"], ["1800", "It can be 0 to 300"]]) {
+    await work.fill(typed);
+    await work.press("Enter");
+    await expect(error).toContainText(why);
+    await expect(error).toBeInViewport();
+    await expect(work).toHaveValue("0.5");
+  }
+  await work.fill("2,5");
+  await work.press("Enter");
+  await expect(page).toHaveURL(/work=2\.5/);
+  await expect(error).toHaveCount(0);
 });
 
 test("a run can be chosen on the map by keys", async ({ page }) => {
@@ -144,7 +161,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     const heard = complaints(page);
     await page.emulateMedia({ colorScheme });
     await open(page);
-    for (const name of [LEASE, MAP, SEARCH]) {
+    for (const name of [MAP, SEARCH]) {
       await question(page, name).locator("summary").first().click();
       await question(page, name).locator("details.fine").evaluateAll((all) => all.forEach((it) => ((it as HTMLDetailsElement).open = true)));
       expect(await axe(page), name).toEqual([]);
@@ -157,7 +174,7 @@ test("with everything open, nothing sticks out at any width", async ({ page }) =
   test.slow();
   for (const width of [320, 768, 1280, 1920]) {
     await page.setViewportSize({ width, height: 800 });
-    for (const ask of ["lease", "map", "search"]) {
+    for (const ask of ["map", "search"]) {
       await open(page, `ask=${ask}&service=redlock`);
       await expect(page.locator(`#ask-${ask} > :nth-child(2)`)).toBeVisible();
       expect(await scrollsSideways(page), `${width} px, ${ask}`).toBe(false);

@@ -21,7 +21,7 @@ for (const { width, height } of [
       expect(box!.y, part).toBeGreaterThanOrEqual(0);
       expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);
     }
-    expect(await page.locator(".tale :is(select, input)").count()).toBeLessThanOrEqual(10);
+    expect(await page.locator("#simulator .tale :is(select, input)").count()).toBeLessThanOrEqual(6);
     expect(heard).toEqual([]);
   });
 }
@@ -74,7 +74,7 @@ test("clicks and choices from before the program has loaded are not lost", async
 
 test("every control of the static page has an id of its own", async ({ page }) => {
   await openEarly(page);
-  const controls = page.locator("#simulator :is(button, select, input):visible");
+  const controls = page.locator(":is(#simulator, #own-lock) :is(button, select, input):visible");
   const ids = await controls.evaluateAll((all) => all.map((control) => control.dataset.id));
   expect(ids).not.toContain(undefined);
   expect(new Set(ids).size).toBe(ids.length);
@@ -229,8 +229,9 @@ test("a length that is not possible is explained, and the run stays", async ({ p
   const lease = page.getByRole("textbox", { name: "How long the lease lasts, in seconds" });
   await lease.fill("900");
   await lease.press("Enter");
-  await expect(page.locator(".notice:visible")).toContainText("lease=900: lease can be 0.5 to 120");
+  await expect(page.locator("#simulator .tale").getByRole("alert")).toContainText("lease: “900” is not possible. It can be 0.5 to 120");
   await expect(lease).toHaveValue("5");
+  await open(page, "lease=900");
   await page.getByRole("button", { name: "Close this notice" }).click();
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });

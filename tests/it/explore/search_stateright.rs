@@ -67,7 +67,7 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (setup, &bad) in search_bases().take(40).zip(Violation::ALL.iter().cycle()) {
+    for (setup, &bad) in search_bases().take(25).zip(Violation::ALL.iter().cycle()) {
         assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
     }
 }

@@ -64,14 +64,18 @@ proptest! {
     }
 
     #[test]
-    fn events_come_in_order_and_the_run_ends_within_ten_minutes_of_the_last_fault(
+    fn events_come_in_order_and_the_run_ends_within_ten_minutes_of_the_last_fault_or_work(
         setup in any_setups(),
     ) {
         let trace = Trace::of(setup);
         prop_assert!(trace.events.is_sorted_by_key(|event| event.at));
         let last_event = trace.events.last().map_or(Time::ZERO, |event| event.at);
         prop_assert!(last_event <= trace.end);
-        prop_assert!(trace.end <= end_of_faults(&trace) + seconds(600));
+        let written = trace.events.iter().filter_map(|event| match event.kind {
+            EventKind::Read { .. } | EventKind::Woke => Some(event.at + setup.job(event.client()?).work),
+            _ => None,
+        });
+        prop_assert!(trace.end <= written.fold(end_of_faults(&trace), Time::max) + seconds(600));
     }
 
     #[test]

@@ -147,7 +147,7 @@ fn the_runs_show_what_the_stories_tell() {
         (
             "etcd#9921",
             &["B’s session is over", "gives the lock to C", "“from C” is lost"],
-            "B’s library assumes that its session is lost. B stops waiting",
+            "B’s library reports its session as lost. B stops waiting",
         ),
     ] {
         let Incident { happened: before, remedied: after, .. } = incident(label);

@@ -50,7 +50,7 @@ pub struct State {
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
 enum Place {
     Step(Time),
-    Write((ClientId, Attempt)),
+    Write(ClientId),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
@@ -172,10 +172,11 @@ impl State {
                 FaultKind::Pause { client, .. }
                 | FaultKind::Crash { client }
                 | FaultKind::Delay { client, way: Route::ToStorage, .. },
-                Place::Write((writer, attempt)),
+                Place::Write(writer),
             ) => {
                 client == writer
-                    && (attempt == Attempt::FIRST || matches!(kind, FaultKind::Delay { .. }))
+                    && (self.at_write.iter().filter(|(id, _)| *id == writer).count() == 1
+                        || matches!(kind, FaultKind::Delay { .. }))
             }
             (FaultKind::Delay { way: Route::ToStorage, .. }, Place::Step(_))
             | (_, Place::Write(_)) => false,
@@ -229,6 +230,6 @@ impl State {
         let writer = self.world.about_to_write().find(|id| !self.at_write.contains(id));
         self.at_write.extend(writer);
         let next = self.world.next_at().filter(|at| *at > self.world.now());
-        self.place = writer.map(Place::Write).or(next.map(Place::Step));
+        self.place = writer.map(|(id, _)| Place::Write(id)).or(next.map(Place::Step));
     }
 }
