@@ -29,6 +29,8 @@ pub struct Finding {
     /// A smallest set without which the harm disappears. If each of two faults is enough, it has
     /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
     pub causes: Vec<Cause>,
+    /// What else the harm needs: without any one of these, it disappears too.
+    pub conditions: Vec<Cause>,
 }
 
 /// What can go wrong, the worst first.
@@ -105,7 +107,11 @@ pub fn diagnose(trace: &Trace) -> Diagnosis {
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Harm::ALL.into_iter().filter(is_reported) {
         let causes = causes(trace, harm, &findings);
-        findings.push(Finding { harm, victims: harm.victims(trace), causes });
+        let mut conditions = suspects(&trace.setup);
+        conditions.retain(|it| {
+            !causes.contains(it) && !harm.is_in(&Outcome::of(without(&trace.setup, &[*it])))
+        });
+        findings.push(Finding { harm, victims: harm.victims(trace), causes, conditions });
     }
     Diagnosis { class, findings }
 }
@@ -141,8 +147,8 @@ pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
 }
 
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier
-/// one wins: bugs of clients, then faults, then other settings. The last fault comes first, since
-/// those before it are often only the circumstances.
+/// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
+/// of equally long ones the last in the list.
 pub fn suspects(setup: &Setup) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
@@ -156,8 +162,10 @@ pub fn suspects(setup: &Setup) -> Vec<Cause> {
         .filter(|key| ![&fixed[..], &bugs, &likely].iter().any(|keys| keys.contains(key)));
     let is_changed =
         |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
+    let mut faults = setup.faults();
+    faults.sort_by_key(|fault| fault.kind.length());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
-        .chain(query.params.faults.iter().rev().copied().map(Cause::Fault))
+        .chain(faults.into_iter().rev().map(Cause::Fault))
         .chain(likely.into_iter().chain(others).filter(is_changed).map(Cause::Setting))
         .collect()
 }

@@ -23,7 +23,7 @@ pub trait Task: 'static {
     fn begin(input: &Self::Input) -> Self;
 
     /// Reuses the results so far for a new input. Returns false if they are of no use for it.
-    fn reuse_for(&mut self, _wanted: &Self::Input) -> bool {
+    fn reuse_for(&mut self, _input: &Self::Input) -> bool {
         false
     }
 
@@ -50,7 +50,7 @@ pub enum TaskState {
 /// A task, and what is known from it.
 pub struct Background<J: Task> {
     /// How far it is.
-    pub stage: RwSignal<TaskState>,
+    pub state: RwSignal<TaskState>,
     /// Rises whenever more is known.
     pub revision: RwSignal<u32>,
     /// Whether the results are for an earlier input.
@@ -75,7 +75,7 @@ impl<J: Task> Background<J> {
     /// Follows an input, as long as its section is open.
     pub fn new(input: Signal<Option<J::Input>>, is_open: Signal<bool>) -> Self {
         let work = Background {
-            stage: RwSignal::new(TaskState::Begun),
+            state: RwSignal::new(TaskState::Begun),
             revision: RwSignal::new(0),
             is_stale: RwSignal::new(false),
             input,
@@ -101,7 +101,7 @@ impl<J: Task> Background<J> {
             let mut task = J::begin(&input);
             while task.advance(u64::MAX) {}
             self.task.set_value(Some((task, input)));
-            self.stage.set(TaskState::Done);
+            self.state.set(TaskState::Done);
         }
     }
 
@@ -119,7 +119,7 @@ impl<J: Task> Background<J> {
     /// Stops, with what is known.
     pub fn stop(self) {
         self.suspend();
-        self.stage.set(TaskState::Stopped);
+        self.state.set(TaskState::Stopped);
         self.publish();
     }
 
@@ -139,7 +139,7 @@ impl<J: Task> Background<J> {
     fn run(self, input: &J::Input) {
         self.suspend();
         let settled = match self.reuse_for(input) {
-            Some(true) if self.stage.get_untracked() == TaskState::Stopped => {
+            Some(true) if self.state.get_untracked() == TaskState::Stopped => {
                 return self.publish();
             }
             Some(true) => return self.proceed(),
@@ -171,7 +171,7 @@ impl<J: Task> Background<J> {
         };
         self.task.set_value(Some((J::begin(&input), input)));
         self.is_stale.set(false);
-        self.stage.set(TaskState::Begun);
+        self.state.set(TaskState::Begun);
         self.publish();
         self.proceed();
     }
@@ -192,8 +192,8 @@ impl<J: Task> Background<J> {
         let is_more = advanced.flatten().unwrap_or_default();
         if !is_more {
             // What has been over is not read out once more.
-            if self.stage.get_untracked() != TaskState::Done {
-                self.stage.set(TaskState::Done);
+            if self.state.get_untracked() != TaskState::Done {
+                self.state.set(TaskState::Done);
             }
             self.publish();
         } else if now() - self.looked.get_value() > LOOK {
@@ -206,7 +206,7 @@ impl<J: Task> Background<J> {
     /// Tells how far it is.
     fn report_progress(self) {
         let progress = untrack(|| self.with(J::progress));
-        self.stage.set(TaskState::Running(progress.unwrap_or_default()));
+        self.state.set(TaskState::Running(progress.unwrap_or_default()));
     }
 
     /// Notifies the views of new results.
@@ -219,9 +219,9 @@ impl<J: Task> Background<J> {
 /// How far a task is, while that takes a while, and a button to stop it or to go on.
 #[component]
 pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoView {
-    let stage = work.stage;
-    let is_stopped = Memo::new(move |_| stage.get() == TaskState::Stopped);
-    let is_running = Memo::new(move |_| matches!(stage.get(), TaskState::Running(_)));
+    let state = work.state;
+    let is_stopped = Memo::new(move |_| state.get() == TaskState::Stopped);
+    let is_running = Memo::new(move |_| matches!(state.get(), TaskState::Running(_)));
     let press = move |_| if is_stopped.get_untracked() { work.resume() } else { work.stop() };
     view! {
         <Show when=move || is_running.get() || is_stopped.get()>
@@ -230,7 +230,7 @@ pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoV
             </button>
         </Show>
         <Show when=move || is_running.get()>
-            <Bar stage label />
+            <Bar state label />
         </Show>
         <Show when=move || is_stopped.get()>"Stopped. What is shown is not final."</Show>
     }
@@ -238,8 +238,8 @@ pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoV
 
 /// How much of a task is done.
 #[component]
-pub fn Bar(stage: RwSignal<TaskState>, label: &'static str) -> impl IntoView {
+pub fn Bar(state: RwSignal<TaskState>, label: &'static str) -> impl IntoView {
     let progress =
-        move || if let TaskState::Running(progress) = stage.get() { progress } else { 0.0 };
+        move || if let TaskState::Running(progress) = state.get() { progress } else { 0.0 };
     view! { <progress max="1" prop:value=progress aria-label=label></progress> }
 }

@@ -70,7 +70,7 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
     let says_something_else = Memo::new(move |_| {
         let query = page.query.get();
         let is_other = query.params != Params::default();
-        // The answers have buttons, which need the chunk before they are pressed.
+        // Without their chunk, the links of the answers would replace the run above.
         (is_other || chunk == Chunk::Answers) && near.get()
             || chunk == Chunk::Answers && query.view.ask.is_some()
     });
@@ -80,9 +80,16 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
         move || load(chunk, place.clone(), page, is_fetched)
     };
     for event in ["change", "toggle", "click"] {
-        // Links work without the part, and one of these events does not bubble.
+        let section = place.clone();
+        // Links work without the chunk, and one of these events does not bubble.
         browser::listen(&place, event, move |event| {
             let target: Element = event_target(event);
+            if target.tag_name() == "BUTTON"
+                && (!is_fetched.get_value() || section.has_attribute("aria-busy"))
+            {
+                // `show` presses it again when the chunk is there.
+                let _ = target.set_attribute("aria-busy", "true");
+            }
             if !is_used.get_untracked() && target.closest("a").is_ok_and(|link| link.is_none()) {
                 is_used.set(true);
             }
@@ -101,11 +108,9 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
 
 /// Shows the run of a link without loading the page anew: in the small figure beside it, or above.
 fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
-    let is_plain =
-        event.button() == 0 && !event.ctrl_key() && !event.meta_key() && !event.shift_key();
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     let link = target.and_then(|it| it.closest("a[href^='?']").ok().flatten());
-    let Some(link) = link.filter(|_| is_plain) else {
+    let Some(link) = link.filter(|_| browser::is_plain_click(event)) else {
         return;
     };
     event.prevent_default();

@@ -183,10 +183,19 @@ pub fn focused_in(place: &Element) -> Option<String> {
 /// Gives the focus to the control with this `data-id`, unless the reader is elsewhere by now.
 pub fn focus_in(place: &Element, id: &str) {
     let is_lost = document().active_element().is_none_or(|it| it.tag_name() == "BODY");
-    let control = place.query_selector(&format!("[data-id='{id}']")).ok().flatten();
-    if let Some(control) = control.filter(|_| is_lost) {
-        let _ = control.unchecked_into::<web_sys::HtmlElement>().focus();
+    if let Some(control) = control(place, id).filter(|_| is_lost) {
+        let _ = control.focus();
     }
+}
+
+/// The control in an element with this `data-id`.
+pub fn control(place: &Element, id: &str) -> Option<web_sys::HtmlElement> {
+    place.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
+}
+
+/// Whether a click on a link does not ask for another tab or window.
+pub fn is_plain_click(event: &web_sys::MouseEvent) -> bool {
+    event.button() == 0 && !event.ctrl_key() && !event.meta_key() && !event.shift_key()
 }
 
 /// Makes the page light or dark, or leaves that to the reader's system.

@@ -80,7 +80,7 @@ pub fn Choose(page: Page) -> impl IntoView {
             <div>
                 <div class="snippet">
                     <pre class="code" tabindex="0">{move || highlighted(&advice.read().code)}</pre>
-                    <button class="txt line" on:click=move |_| copy(advice.get_untracked().code, says)>"Copy"</button>
+                    <button class="txt line" data-id="copy" on:click=move |_| copy(advice.get_untracked().code, says)>"Copy"</button>
                 </div>
                 <p class="small">{move || advice.get().note} " " <span role="status">{says}</span></p>
             </div>

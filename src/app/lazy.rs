@@ -109,7 +109,13 @@ pub fn show<V: IntoView + 'static>(place: HtmlElement, view: impl FnOnce() -> V 
         return;
     };
     mount_to(holder.clone().unchecked_into(), view).forget();
+    let pressed = place.query_selector("button[aria-busy]").ok().flatten();
     place.replace_children_with_node_1(&holder);
+    if let Some(button) =
+        pressed.and_then(|it| browser::control(&place, &it.get_attribute("data-id")?))
+    {
+        button.click();
+    }
 }
 
 /// Stands in for a chunk that did not load. Any press there tries again.

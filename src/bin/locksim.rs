@@ -165,7 +165,7 @@ fn limits(query: &Query, format: Format) -> String {
             for (name, limits) in [("Your lease", &report.own)].into_iter().chain(fitting) {
                 text += &format!("\n{name}: {} s\n", limits.lease);
                 for row in report.rows(limits) {
-                    text += &format!("  {} {}\n", row.question, row.answer);
+                    text += &format!("  {:<42}{}\n", row.question, row.answer);
                     text.extend(
                         row.witness.map(|run| format!("    locksim run '{}'\n", link(run))),
                     );

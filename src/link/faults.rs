@@ -89,12 +89,12 @@ fn parse_fault(entry: &str) -> Option<Fault> {
         (CRASH, Some(client), "") if length.is_none() => FaultKind::Crash { client },
         (CRASH, None, "") => FaultKind::ServerCrash { server: server(here)?, down: length },
         (DELAY, ..) => {
-            let (client, way) = way(here, there)?;
-            FaultKind::Delay { client, way, by: Some(length?) }
+            let (client, route) = route(here, there)?;
+            FaultKind::Delay { client, route, by: Some(length?) }
         }
         (LOSE, ..) if length.is_none() => {
-            let (client, way) = way(here, there)?;
-            FaultKind::Delay { client, way, by: None }
+            let (client, route) = route(here, there)?;
+            FaultKind::Delay { client, route, by: None }
         }
         (CUT, Some(client), SERVICE) => FaultKind::Partition { client, server: None, length },
         (CUT, Some(client), there) => {
@@ -115,7 +115,7 @@ fn parse_fault(entry: &str) -> Option<Fault> {
 }
 
 /// The way of a message from one end to the other, and its client.
-fn way(from: &str, to: &str) -> Option<(ClientId, Route)> {
+fn route(from: &str, to: &str) -> Option<(ClientId, Route)> {
     let servers = |end: &str| if end == SERVICE { Some(None) } else { server(end).map(Some) };
     match (client(from), client(to)) {
         (Some(client), None) if to == STORAGE => Some((client, Route::ToStorage)),
@@ -193,8 +193,8 @@ fn write(fault: &Fault, letters: usize) -> String {
     let (word, place, length) = match fault.kind {
         FaultKind::Pause { client, length } => (PAUSE, client.to_string(), Some(length)),
         FaultKind::Crash { client } => (CRASH, client.to_string(), None),
-        FaultKind::Delay { client, way, by } => {
-            let place = match way {
+        FaultKind::Delay { client, route, by } => {
+            let place = match route {
                 Route::ToStorage => link(client, cut(STORAGE)),
                 Route::FromStorage => back(cut(STORAGE), client),
                 Route::ToService(server) => link(client, &end(server)),

@@ -2,7 +2,7 @@
 
 use super::run::Run;
 use crate::link::schema::PAUSE;
-use crate::show::words::{list, service_name};
+use crate::show::words::{clients, list, service_name};
 use crate::sim::{ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Write};
 
 /// A length with its unit: two decimals below ten seconds, one above.
@@ -34,6 +34,18 @@ pub fn number(number: usize) -> String {
 /// Whose something is: "A’s", "A’s and B’s".
 pub(crate) fn owners(clients: &[ClientId]) -> String {
     list(&clients.iter().map(|client| format!("{client}’s")).collect::<Vec<String>>())
+}
+
+/// That some clients are left without the lock. The service may have granted it unnoticed.
+pub fn never_get_the_lock(run: &Run, who: &[ClientId]) -> String {
+    let what = if run.tries().any(|it| who.contains(&it.id) && it.got.is_some()) {
+        "to use the lock again"
+    } else if run.turns.iter().any(|turn| who.contains(&turn.client)) {
+        "to use the lock"
+    } else {
+        "the lock"
+    };
+    format!("{} never {} {what}.", clients(who), if who.len() > 1 { "get" } else { "gets" })
 }
 
 /// What the storage checks, in two words.
@@ -71,15 +83,19 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
         Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
-        Scenario::Custom => return count_faults(params),
+        Scenario::Custom => return own_faults(params),
     }
     .into()
 }
 
-fn count_faults(params: &Params) -> String {
-    match params.faults.iter().count() {
-        1 => "one fault happens".into(),
-        many => format!("{} faults happen", number(many)),
+fn own_faults(params: &Params) -> String {
+    match params.faults.iter().as_slice() {
+        [Fault { kind: FaultKind::Pause { client, length }, .. }] => {
+            format!("{client} freezes for {}", seconds(*length))
+        }
+        [Fault { kind: FaultKind::Crash { client }, .. }] => format!("only {client} crashes"),
+        [_] => "one fault happens".into(),
+        many => format!("{} faults happen", number(many.len())),
     }
 }
 
@@ -91,7 +107,7 @@ pub fn besides_work(params: &Params) -> String {
         [Fault { kind: FaultKind::Pause { client: ClientId::A, length }, .. }] => {
             format!(" and freezes for {}", seconds(*length))
         }
-        _ => format!(" and {}", count_faults(params)),
+        _ => format!(" and {}", own_faults(params)),
     }
 }
 

@@ -83,8 +83,8 @@ impl Question {
             (Some(at), _) => (at, None),
             (None, None) => (run.end, None),
             (None, Some(Arrival { at, write, is_slow: true, .. })) => {
-                let way = at.since(write.sent).as_micros() * 17 / 20;
-                (write.sent + Duration::from_micros(way), None)
+                let route = at.since(write.sent).as_micros() * 17 / 20;
+                (write.sent + Duration::from_micros(route), None)
             }
             (None, Some(Arrival { write, .. })) => {
                 let carries = carried(write, run.setup());

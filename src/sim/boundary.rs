@@ -20,7 +20,7 @@ pub struct Boundary {
 /// It runs nothing itself: `next_value` names the value to try next, and
 /// [`record`](Boundaries::record) takes how the run ends with it. So the caller can stop in between.
 ///
-/// If the headline changes and changes back between two samples, neither change is found.
+/// If the class changes and changes back between two samples, neither change is found.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Boundaries {
     least: Duration,
@@ -181,12 +181,12 @@ mod tests {
     }
 
     #[test]
-    fn a_headline_that_never_changes_takes_no_more_than_the_samples() {
+    fn a_class_that_never_changes_takes_no_more_than_the_samples() {
         assert_eq!(find(10, |_| OutcomeClass::Safe), (vec![(0, OutcomeClass::Safe)], 11));
     }
 
     #[test]
-    fn a_headline_may_come_back() {
+    fn a_class_may_come_back() {
         let (found, _) = find(20, |value| match value {
             300..700 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Safe,

@@ -134,17 +134,18 @@ impl Context<'_> {
     /// How much later than usual a message arrives because of a fault; nothing, if it is lost.
     #[cold]
     fn delay_of(&mut self, envelope: &Envelope) -> Option<Duration> {
-        let Some(MessageFault { client, way, by, is_told, .. }) = self.network.take_fault(envelope)
+        let Some(MessageFault { client, route, by, is_told, .. }) =
+            self.network.take_fault(envelope)
         else {
             return Some(Duration::ZERO);
         };
         if !is_told {
             let topic = envelope.message.topic();
-            self.emit(Node::Client(client), EventKind::Delayed { way, topic, by });
+            self.emit(Node::Client(client), EventKind::Delayed { route, topic, by });
         }
         // Clients ask a lock service again by themselves. But they ask the storage only once, and
         // wait even if the answer takes long. So this timer is set only if no answer will come.
-        if let (Route::ToStorage | Route::FromStorage, None) = (way, by) {
+        if let (Route::ToStorage | Route::FromStorage, None) = (route, by) {
             self.set_timer(client, self.now + STORAGE_TIMEOUT, Timer::Unanswered);
         }
         by

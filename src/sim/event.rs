@@ -249,7 +249,8 @@ pub enum EventKind {
     /// is not reported here: it shows when it arrives.
     Delayed {
         /// Which way it goes.
-        way: Route,
+        #[serde(rename = "way")]
+        route: Route,
         /// What it is about.
         topic: Topic,
         /// For how long it is held up, if it is not lost.

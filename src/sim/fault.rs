@@ -59,7 +59,7 @@ pub enum FaultKind {
         /// The client that sends it, or that it is for.
         client: ClientId,
         /// Which way.
-        way: Route,
+        route: Route,
         /// How much longer than usual. If this is not given, the message is lost.
         by: Option<Duration>,
     },
@@ -147,8 +147,8 @@ impl FaultKind {
     pub fn lasting(self, length: Duration) -> FaultKind {
         match self {
             FaultKind::Pause { client, .. } => FaultKind::Pause { client, length },
-            FaultKind::Delay { client, way, by: Some(_) } => {
-                FaultKind::Delay { client, way, by: Some(length) }
+            FaultKind::Delay { client, route, by: Some(_) } => {
+                FaultKind::Delay { client, route, by: Some(length) }
             }
             FaultKind::Partition { client, server, length: Some(_) } => {
                 FaultKind::Partition { client, server, length: Some(length) }

@@ -45,8 +45,14 @@ impl Network {
 
     /// Delays the next message that goes this way, or loses it if `by` is `None`. If the way names
     /// none of several lock servers, this happens to the next message from or to each of them.
-    pub fn delay_next(&mut self, client: ClientId, way: Route, by: Option<Duration>, servers: u8) {
-        let left = match way {
+    pub fn delay_next(
+        &mut self,
+        client: ClientId,
+        route: Route,
+        by: Option<Duration>,
+        servers: u8,
+    ) {
+        let left = match route {
             Route::ToStorage | Route::FromStorage => 1,
             Route::ToService(Some(server)) | Route::FromService(Some(server)) => {
                 1 << server.index()
@@ -54,8 +60,8 @@ impl Network {
             Route::ToService(None) | Route::FromService(None) => (1 << servers) - 1,
         };
         // A write that is late shows when it arrives.
-        let is_told = by.is_some_and(|by| by.is_zero() || way == Route::ToStorage);
-        self.message_faults.push(MessageFault { client, way, by, is_told, left });
+        let is_told = by.is_some_and(|by| by.is_zero() || route == Route::ToStorage);
+        self.message_faults.push(MessageFault { client, route, by, is_told, left });
     }
 
     /// Whether faults wait for a message.
@@ -166,7 +172,7 @@ pub struct MessageFault {
     /// The client at one end of the way.
     pub client: ClientId,
     /// Which way the message goes.
-    pub way: Route,
+    pub route: Route,
     /// How much later it arrives, if it does.
     pub by: Option<Duration>,
     /// Whether the observer has been told, or need not be.
@@ -178,14 +184,14 @@ pub struct MessageFault {
 impl MessageFault {
     /// The bit for a message that goes this way, or 0 for any other.
     fn place_of(&self, envelope: &Envelope) -> u8 {
-        let (start, end) = match self.way {
+        let (start, end) = match self.route {
             Route::ToStorage | Route::ToService(_) => (envelope.from, envelope.to),
             Route::FromStorage | Route::FromService(_) => (envelope.to, envelope.from),
         };
         if start != Node::Client(self.client) {
             return 0;
         }
-        match (self.way, end) {
+        match (self.route, end) {
             (Route::ToStorage, Node::Storage) => {
                 u8::from(matches!(envelope.message, Message::Write(_)))
             }

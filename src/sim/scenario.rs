@@ -121,7 +121,7 @@ impl Setup {
             }],
             Scenario::Delay => vec![Fault {
                 start: after(Anchor::Write, Duration::ZERO),
-                kind: FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
+                kind: FaultKind::Delay { client, route: Route::ToStorage, by: Some(length) },
             }],
             Scenario::Crash => vec![Fault { start: into_work, kind: FaultKind::Crash { client } }],
             Scenario::Partition => {

@@ -166,8 +166,8 @@ impl Params {
         anchor
             && match fault.kind {
                 FaultKind::Pause { client: id, .. } | FaultKind::Crash { client: id } => client(id),
-                FaultKind::Delay { client: id, way, .. } => {
-                    client(id) && way.server().is_none_or(server)
+                FaultKind::Delay { client: id, route, .. } => {
+                    client(id) && route.server().is_none_or(server)
                 }
                 FaultKind::Partition { client: id, server: end, .. } => {
                     client(id) && end.is_none_or(server)

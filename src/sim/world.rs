@@ -141,8 +141,8 @@ impl World {
                 self.with_client(client, observer, Client::crash);
                 None
             }
-            FaultKind::Delay { client, way, by } => {
-                self.network.delay_next(client, way, by, self.setup.servers());
+            FaultKind::Delay { client, route, by } => {
+                self.network.delay_next(client, route, by, self.setup.servers());
                 None
             }
             FaultKind::Partition { client, server, length } => {

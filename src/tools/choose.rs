@@ -137,6 +137,8 @@ impl Advice {
     /// The link that asks how long the lease of this lock should be, with the reader's own numbers.
     pub fn lease_question(&self, reader: &Params) -> Option<Query> {
         let Params { lease, work, pause, .. } = *reader;
+        let (work, pause) =
+            if reader.is_pause_work() { (pause, Duration::ZERO) } else { (work, pause) };
         let mut query =
             Query { params: Params { lease, work, pause, ..self.run? }, ..Query::default() };
         query.view.ask = Ask::parse("lease");

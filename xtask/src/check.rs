@@ -94,7 +94,7 @@ fn lints(sh: &Shell) -> Result<()> {
         cmd!(sh, "cargo fmt --all --check").run()?;
         lint(sh, &["--features", "ssr"])?;
         lint(sh, &["--package", "xtask"])?;
-        let page = ["--target", WASM, "--no-default-features", "--features", "csr"];
+        let page = ["--target", WASM, "--no-default-features", "--features", "split"];
         Ok(cmd!(sh, "cargo clippy --locked {page...} -- --deny warnings").run()?)
     })
 }

@@ -79,9 +79,10 @@ impl Lock {
 ///
 /// # Errors
 ///
-/// If the order cannot be read, or something fails that a client cannot deal with.
+/// If the configuration cannot be read, or something fails that a client cannot deal with.
 pub fn run(config: &str, number: &str) -> Result<()> {
-    let config: ClientConfig = serde_json::from_str(config).context("the order cannot be read")?;
+    let config: ClientConfig =
+        serde_json::from_str(config).context("the configuration cannot be read")?;
     let number: usize = number.parse().context("clients have numbers")?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let result = runtime.block_on(drive(config, number));

@@ -52,7 +52,7 @@ impl Stage {
                 }
                 self.note(Node::Client(client), EventKind::Crashed);
             }
-            FaultKind::Delay { client, way: Route::ToStorage, by: Some(by) } => {
+            FaultKind::Delay { client, route: Route::ToStorage, by: Some(by) } => {
                 if let Some(participant) = self.participant(client) {
                     participant.delay += real(by);
                 }

@@ -16,7 +16,7 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
     let all = Background::<SearchTable>::new(search_input.into(), is_open.into());
     let is_searching = Memo::new(move |_| {
         search_input.get().is_some()
-            && matches!(all.stage.get(), TaskState::Begun | TaskState::Running(_))
+            && matches!(all.state.get(), TaskState::Begun | TaskState::Running(_))
     });
     let press = move |_| {
         if is_searching.get_untracked() {
@@ -38,7 +38,7 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
             <button class="txt line" on:click=press>
                 {move || if is_searching.get() { "Stop" } else { "Search with every lock and every check" }}
             </button>
-            <Show when=move || is_searching.get()><Bar stage=all.stage label="How much of it is searched" /></Show>
+            <Show when=move || is_searching.get()><Bar state=all.state label="How much of it is searched" /></Show>
         </p>
         <Show when=move || search_input.get().is_some()>
             <div class="wrap" tabindex="0" role="region" aria-label="Every lock with every check">

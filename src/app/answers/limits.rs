@@ -4,11 +4,12 @@ use leptos::prelude::*;
 
 use crate::app::background::{Background, Task};
 use crate::app::browser;
+use crate::app::live::Live;
 use crate::app::page::{Change, Page};
 use crate::explore::limits::{ASSUMPTIONS, Report, Row};
 use crate::link::Query;
 use crate::show::phrases::seconds;
-use crate::sim::{Renewal, Setup};
+use crate::sim::{Params, Renewal, Setup};
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
@@ -34,6 +35,8 @@ pub fn Limits(page: Page) -> impl IntoView {
     let work = Background::<Report>::new(setup.into(), browser::is_visible("own"));
     let first = Report::of(&untrack(|| page.query.get().setup()));
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
+    let shown = RwSignal::new(None::<Query>);
+    Effect::watch(move || report.track(), move |(), _, _| shown.set(None), false);
     let is_bad = move || report.with(|report| !report.own.survives(report.freeze));
     view! {
         <div class="limits" aria-busy=move || work.is_stale.get().to_string()>
@@ -41,7 +44,10 @@ pub fn Limits(page: Page) -> impl IntoView {
                 <p class="say-it" class:no=is_bad>{move || report.read().summary().0}</p>
                 <p>{move || report.read().summary().1} " " <a href="#which" data-id="code">"Choose a check, with code"</a></p>
             </div>
-            {move || table(&report.read())}
+            {move || table(&report.read(), shown)}
+            <Show when=move || shown.read().is_some()>
+                <figure class="live" id="witness"><Live run=Signal::derive(move || shown.get().unwrap_or_default()) /></figure>
+            </Show>
             <p class="row">
                 <span class="small">"Press an answer to watch the run at that limit."</span>
                 <UseLease page report />
@@ -51,18 +57,32 @@ pub fn Limits(page: Page) -> impl IntoView {
     }
 }
 
-fn table(report: &Report) -> impl IntoView + use<> {
+/// A link to the run at a limit. A plain click shows it below the table, so that the reader's own
+/// settings stay as they are.
+#[component]
+fn Witness(run: Option<Params>, text: String, shown: RwSignal<Option<Query>>) -> impl IntoView {
+    let run = run.map(Query::from);
+    let show = move |event: web_sys::MouseEvent| {
+        if browser::is_plain_click(&event) {
+            event.prevent_default();
+            event.stop_propagation();
+            shown.set(run);
+        }
+    };
+    view! { <a href=run.map(|run| format!("?{}", run.print())) on:click=show>{text}</a> }
+}
+
+fn table(report: &Report, shown: RwSignal<Option<Query>>) -> impl IntoView + use<> {
     let cell = |Row { answer, is_bad, witness, .. }| {
-        let href = witness.map(|run| format!("?{}", Query::from(run).print()));
-        view! { <td class:no=is_bad><a href=href>{answer}</a></td> }
+        view! { <td class:no=is_bad><Witness run=witness text=answer shown /></td> }
     };
     let mut fitting = report.fitting.iter().flat_map(|limits| report.rows(limits));
     let rows = report.rows(&report.own).map(|own| {
         view! { <tr><th scope="row">{own.question}</th>{cell(own)}{fitting.next().map(cell)}</tr> }
     });
+    let run = Some(report.lease.witness);
     let shortest = report.lease.length.ok().map(|lease| {
-        let href = format!("?{}", Query::from(report.lease.witness).print());
-        view! { <th scope="col">"shortest that fits: " <a href=href>{seconds(lease)}</a></th> }
+        view! { <th scope="col">"shortest that fits: " <Witness run text=seconds(lease) shown /></th> }
     });
     view! {
         <table>

@@ -184,9 +184,9 @@ fn Plot(page: Page, work: Mapped, input: Memo<Input>) -> impl IntoView {
     };
     let legend = move || {
         let entries = |map: &map::Map| {
-            let entry = |headline| {
-                let says = class_meaning(headline);
-                view! { <li><i class=headline.word()></i>{says}</li> }
+            let entry = |class| {
+                let says = class_meaning(class);
+                view! { <li><i class=class.word()></i>{says}</li> }
             };
             map.classes().map(entry).collect_view()
         };

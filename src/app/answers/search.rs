@@ -1,4 +1,4 @@
-//! Does a search with one more fault find lost data?
+//! Does a search of common faults find lost data?
 
 use leptos::prelude::*;
 
@@ -64,7 +64,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
         browser::is_visible("answers"),
     );
     let found = Memo::new(move |_| {
-        let is_over = usual.stage.get() == TaskState::Done;
+        let is_over = usual.state.get() == TaskState::Done;
         usual.with_present(search::Search::findings).filter(|_| is_over)
     });
     let short = move || match found.get().map(|found| found.answer()) {
@@ -84,7 +84,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
         <Question
             open
             inquiry=Inquiry::Search
-            title="Does a search with one more fault find lost data?"
+            title="Does a search of common faults find lost data?"
             answer=Signal::derive(short)
         >
             <div class="ans">
@@ -125,7 +125,7 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
     });
     let is_under_way = move || {
         search_input.get().is_some()
-            && matches!(work.stage.get(), TaskState::Begun | TaskState::Running(_))
+            && matches!(work.state.get(), TaskState::Begun | TaskState::Running(_))
     };
     let press = move |_| match untrack(is_under_way) {
         true => work.stop(),
@@ -142,7 +142,7 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
             <Form page bounds />
             <p class="row">
                 <button class="btn" on:click=press>{move || if is_under_way() { "Stop" } else { "Search" }}</button>
-                <Show when=is_under_way><Bar stage=work.stage label="How much of it is searched" /></Show>
+                <Show when=is_under_way><Bar state=work.state label="How much of it is searched" /></Show>
             </p>
             <div role="status">{move || told(page, search_input, work)}</div>
             <Every page bounds is_open />
@@ -213,13 +213,13 @@ fn told(
     search_input: RwSignal<Option<SearchInput>>,
     work: Background<search::Search>,
 ) -> Option<impl IntoView + use<>> {
-    let (stage, (setup, bounds)) = (work.stage.get(), search_input.get()?);
-    let findings: Findings = match stage {
+    let (state, (setup, bounds)) = (work.state.get(), search_input.get()?);
+    let findings: Findings = match state {
         TaskState::Begun | TaskState::Running(_) => None,
         TaskState::Stopped | TaskState::Done => untrack(|| work.with(search::Search::findings)),
     }?;
     let told = SearchSummary::new(&setup, &bounds, &findings);
-    let stopped = (stage == TaskState::Stopped)
+    let stopped = (state == TaskState::Stopped)
         .then(|| format!("Stopped after {}. What is shown is not final. ", runs(findings.runs)));
     let link =
         told.bad.map(|bad| view! { " " <a href=["?", &bad.query].concat()>"Show this run"</a> });

@@ -1,13 +1,11 @@
 //! The longest freeze that never costs the lock.
 //!
 //! A freeze is worst if it begins right before the holder would have done something. So it is tried
-//! before each step of the run. The holder runs alone: a waiter does not change when a lease ends.
-
-use std::ops::Range;
+//! before each step of the run.
 
 use super::{A, B, MICROSECOND, aligned, setup, slowest, with_fault};
 use crate::sim::{
-    Duration, Ended, Event, EventKind, Fault, FaultKind, Node, Observer, Params, Protocol,
+    Duration, Ended, Event, EventKind, Fault, FaultKind, JobOfA, Node, Observer, Params, Protocol,
     SLOWEST_SEED, Start, Time, Trace, World, limits,
 };
 
@@ -26,40 +24,39 @@ impl Onset {
     }
 }
 
-/// A client that gets the lock at once, does its work, and releases the lock.
+/// A client that asks for the lock, does its work, and releases the lock.
 pub struct Holder {
-    /// Its runs without faults, at the worst offsets from the service's ticks.
+    /// Its runs without faults: with each job of the setup, first and last in the queue, and at the
+    /// worst offsets from the service's ticks. The holder is always A.
     runs: Vec<Params>,
     /// Added to every freeze. The round trip before it may have been fast, and then the lease began
     /// sooner than on the slowest network.
     margin: Duration,
-    /// The middle of long work, in which each renewal is like the first ones.
-    steady: Range<Time>,
 }
 
 impl Holder {
     pub fn new(lock: Params) -> Holder {
         let mut run = slowest(lock);
         let profile = run.profile();
-        // The only random wait of a lone holder is the one before it reconnects its session.
-        if profile.is_random && matches!(profile.protocol, Protocol::Sessions(_)) {
+        let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
+        // The only random wait of a holder is the one before it reconnects its session.
+        if profile.is_random && has_queue {
             run.seed = SLOWEST_SEED;
         }
-        let Trace { events, end, .. } = Trace::of(setup(alone(run)));
-        let mut ends = events.iter().filter_map(|event| match event.kind {
-            EventKind::Acquired { until, .. } | EventKind::Extended { until } => Some(until),
-            _ => None,
-        });
-        // The leases between the first and the last are like the first.
-        let mut runs = [ends.next(), ends.next_back()]
-            .into_iter()
-            .flatten()
-            .map(|end| aligned(run, end.since(Time::ZERO) + run.latency + MICROSECOND))
-            .chain([run])
-            .collect::<Vec<Params>>();
+        let others = (run.job != JobOfA::Same).then_some(Params { job: JobOfA::Same, ..run });
+        let mut runs = Vec::new();
+        for run in [run].into_iter().chain(others) {
+            runs.extend(worst_offsets(Params { clients: 2, ..run }));
+            // A wait uses up a part of the session's lease, but no more than long work does.
+            if has_queue && run.work < profile.granted_lease {
+                let at_once = setup(run)
+                    .clients()
+                    .fold(run.starts, |starts, id| starts.with(id, Duration::ZERO));
+                runs.extend(worst_offsets(Params { starts: at_once.with(A, MICROSECOND), ..run }));
+            }
+        }
         runs.dedup();
-        let edge = profile.granted_lease * 3 + profile.cycle;
-        Holder { runs, margin: lock.jitter * 2, steady: Time::ZERO + edge..end - edge }
+        Holder { runs, margin: lock.jitter * 2 }
     }
 
     /// Whether a freeze of this length never costs the lock.
@@ -91,11 +88,14 @@ impl Holder {
     /// Visits the run before each of the holder's steps. Returns whether all visits returned true,
     /// and the run without a freeze kept the lock.
     fn each_step(&self, run: Params, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
-        let mut world = World::new(setup(alone(run)));
+        // In the middle of long work, each renewal is like the first ones.
+        let (start, lease) = (run.starts.of(A), run.profile().granted_lease);
+        let steady = start + lease * u64::from(run.clients)..start + setup(run).job(A).work - lease;
+        let mut world = World::new(setup(without_waiter(run)));
         let mut monitor = LeaseMonitor::default();
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
-                && !self.steady.contains(&at)
+                && !steady.contains(&at)
                 && world.may_concern(|node| node == Node::Client(A));
             // With a rest of its work left, a client can still hear bad news before it writes.
             let sooner =
@@ -122,8 +122,22 @@ impl Holder {
     }
 }
 
-fn alone(run: Params) -> Params {
-    with_fault(run, Fault { start: Start::At(Time::ZERO), kind: FaultKind::Crash { client: B } })
+/// The run, shifted so that the first or the last lease of A ends just before a tick.
+fn worst_offsets(run: Params) -> [Params; 2] {
+    let first = run.starts.of(A) + run.profile().granted_lease;
+    let events = Trace::of(setup(without_waiter(run))).events;
+    let last = events.iter().rev().find_map(|event| match event.kind {
+        EventKind::Extended { until } if event.client() == Some(A) => Some(until),
+        _ => None,
+    });
+    [first, last.unwrap_or(first)]
+        .map(|end| aligned(run, end.since(Time::ZERO) + run.latency + MICROSECOND))
+}
+
+/// A client that comes after the holder does not change when its lease ends, but polls all the time.
+fn without_waiter(run: Params) -> Params {
+    let crash = Fault { start: Start::At(Time::ZERO), kind: FaultKind::Crash { client: B } };
+    if run.starts.of(A) < run.starts.of(B) { with_fault(run, crash) } else { run }
 }
 
 /// The most whole milliseconds below `too_long` that pass.
@@ -145,9 +159,12 @@ struct LeaseMonitor {
 
 impl Observer for LeaseMonitor {
     fn observe(&mut self, event: Event) {
+        if event.client().is_some_and(|client| client != A) {
+            return;
+        }
         self.renewals += u32::from(matches!(event.kind, EventKind::Extended { .. }));
         self.is_kept = self.is_kept.or(match event.kind {
-            EventKind::Ended { why, .. } => Some(why == Ended::Released),
+            EventKind::Ended { client: A, why } => Some(why == Ended::Released),
             EventKind::GaveUp { .. }
             | EventKind::LearnedLoss { .. }
             | EventKind::Refused { .. } => Some(false),

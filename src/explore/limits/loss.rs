@@ -1,10 +1,10 @@
 //! Whether one fault can lose data.
 
 use super::freeze::Onset;
-use super::{A, B, setup, with_fault};
+use super::{A, B, MICROSECOND, aligned, first, setup, with_fault};
 use crate::sim::{
     Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, ServerId, Start,
-    Trace, limits,
+    Time, Trace, limits,
 };
 
 /// Whether one fault can lose data.
@@ -43,10 +43,16 @@ pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
     }
     let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
     // No check of the client's own can stop it there.
-    let at_write = Onset { run: lock, start: after(Anchor::Write) };
+    let lease = lock.profile().granted_lease;
+    let at_write = Onset {
+        run: aligned(lock, lease + lock.latency + MICROSECOND),
+        start: after(Anchor::Write),
+    };
     let gap = until_next_read(at_write);
     let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
-    if let Some(run) = own.into_iter().find(loses) {
+    if let Some(run) =
+        own.into_iter().chain(own.into_iter().filter_map(with_prompt_waiter)).find(loses)
+    {
         return Loss::ByOwnFreeze(run);
     }
     let freezes = [gap, gap + Duration::from_secs(1)].map(|length| at_write.frozen_for(length));
@@ -61,6 +67,13 @@ pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
         .filter(|fault| lock.has_place_for(fault))
         .flat_map(|fault| [lock, eager].map(|run| with_fault(run, fault)));
     freezes.into_iter().chain(outages).find(loses).map_or(Loss::NotFound, Loss::ByFault)
+}
+
+/// The same run, but B asks at the very moment at which the first lock ends.
+fn with_prompt_waiter(run: Params) -> Option<Params> {
+    let end = first(run, |kind| matches!(kind, EventKind::Ended { .. }))?.since(Time::ZERO);
+    let start = end.saturating_sub(run.latency) + MICROSECOND;
+    limits::START.contains(&start).then(|| Params { starts: run.starts.with(B, start), ..run })
 }
 
 /// The freeze after which the write arrives just after the next holder's read. Then a fencing token

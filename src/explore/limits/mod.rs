@@ -12,7 +12,8 @@ pub use words::{ASSUMPTIONS, Row};
 
 use crate::link::Query;
 use crate::sim::{
-    ClientId, Duration, Fault, FaultList, Params, Renewal, Setup, Starts, Time, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
+    Starts, Time, World, limits,
 };
 use freeze::Holder;
 
@@ -59,11 +60,12 @@ pub struct Report {
     pub freeze: Duration,
     /// The limits with the reader's lease.
     pub own: Limits,
-    /// The shortest lease with which that freeze never costs the lock. Whole seconds are tried.
+    /// The shortest lease with which that freeze never costs the lock. Whole seconds are tried,
+    /// and the reader's lease.
     pub lease: Limit,
     /// The limits with that lease.
     pub fitting: Option<Limits>,
-    /// If no lease fits: the shortest one that fits once the holder renews it.
+    /// If no lease fits: one that fits once the holder renews it. It is the reader's, if that does.
     pub with_renewal: Option<Duration>,
 }
 
@@ -72,22 +74,30 @@ impl Report {
     pub fn of(setup: &Setup) -> Report {
         let params = setup.as_custom();
         let freeze = if params.is_pause_work() { Duration::ZERO } else { params.pause };
-        let lock = Params {
-            faults: FaultList::default(),
-            starts: Starts::default(),
-            clients: 2,
-            ..params
-        };
+        let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
         let shortest = shortest_lease(lock, freeze);
         let lease = shortest.unwrap_or(*limits::LEASE.end());
         let (fitting, witness) = Limits::of(Params { lease, ..lock }, freeze);
+        let mut own = Limits::of(lock, freeze).0;
+        // The reader's own run is evidence too.
+        let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
+        if is_freeze
+            && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound)
+            && Outcome::of(*setup).lost_updates > 0
+        {
+            own.loss = Loss::ByOwnFreeze(params);
+        }
         let renewing = Params { renew: Renewal::On, ..lock };
         Report {
             freeze,
-            own: Limits::of(lock, freeze).0,
+            own,
             lease: Limit { length: shortest.ok_or(NoLimit::Impossible), witness },
             fitting: shortest.map(|_| fitting),
-            with_renewal: shortest.is_none().then(|| shortest_lease(renewing, freeze)).flatten(),
+            with_renewal: shortest
+                .is_none()
+                .then(|| shortest_lease(renewing, freeze))
+                .flatten()
+                .map(|it| it.max(lock.lease)),
         }
     }
 }
@@ -102,7 +112,7 @@ impl Limits {
                 length: length.ok_or(NoLimit::Impossible),
                 witness: worst.frozen_for(length.unwrap_or_default()),
             },
-            takeover: takeover::longest(slowest(lock)),
+            takeover: takeover::longest(slowest(Params { clients: 2, ..lock })),
             loss: loss::find(lock, worst, freeze),
         };
         (limits, worst.frozen_for(freeze))
@@ -119,9 +129,15 @@ fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
     let leases: Vec<Duration> =
         (1..).map(Duration::from_secs).take_while(|it| *it <= longest).collect();
     let is_too_short = |&lease: &Duration| !Holder::new(Params { lease, ..lock }).survives(freeze);
-    let lease = *leases.get(leases.partition_point(is_too_short))?;
+    // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
+    let fits = |&lease: &Duration| {
+        Holder::new(Params { lease, ..lock }).longest_freeze().0 >= Some(freeze)
+    };
+    let lease = leases[leases.partition_point(is_too_short)..].iter().copied().find(fits)?;
     // A service may grant more than was asked for.
-    Some(lease.max(Params { lease, ..lock }.profile().granted_lease))
+    let lease = lease.max(Params { lease, ..lock }.profile().granted_lease);
+    let own = lock.profile().granted_lease;
+    Some(if own < lease && fits(&own) { own } else { lease })
 }
 
 /// The same lock on a network on which every message takes as long as it can.
@@ -138,7 +154,7 @@ fn aligned(run: Params, elapsed: Duration) -> Params {
     let later = |starts: Starts, client| {
         starts.with(client, run.starts.of(client).since(Time::ZERO) + shift)
     };
-    Params { starts: [A, B].into_iter().fold(run.starts, later), ..run }
+    Params { starts: setup(run).clients().fold(run.starts, later), ..run }
 }
 
 fn with_fault(run: Params, fault: Fault) -> Params {
@@ -147,4 +163,15 @@ fn with_fault(run: Params, fault: Fault) -> Params {
 
 fn setup(run: Params) -> Setup {
     Query::from(run).setup()
+}
+
+/// The time of the first event of a kind.
+fn first(run: Params, is: fn(EventKind) -> bool) -> Option<Time> {
+    let (mut world, mut events) = (World::new(setup(run)), Vec::new());
+    while world.step(&mut events) {
+        if events.drain(..).any(|event| is(event.kind)) {
+            return Some(world.now());
+        }
+    }
+    None
 }

@@ -1,7 +1,7 @@
 //! The longest wait after a crash.
 
-use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, setup, with_fault};
-use crate::sim::{Duration, EventKind, Fault, FaultKind, Params, Protocol, Start, Time, World};
+use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, first, with_fault};
+use crate::sim::{Duration, EventKind, Fault, FaultKind, Params, Protocol, Start};
 
 /// How many of a polling client's random waits are tried.
 const SEEDS: u32 = 256;
@@ -35,15 +35,4 @@ pub fn longest(lock: Params) -> Limit {
         }
     }
     longest
-}
-
-/// The time of the first event of a kind.
-fn first(run: Params, is: fn(EventKind) -> bool) -> Option<Time> {
-    let (mut world, mut events) = (World::new(setup(run)), Vec::new());
-    while world.step(&mut events) {
-        if events.drain(..).any(|event| is(event.kind)) {
-            return Some(world.now());
-        }
-    }
-    None
 }

@@ -5,9 +5,9 @@ use crate::show::phrases::seconds;
 use crate::sim::{Duration, Params};
 
 /// What all limits assume.
-pub const ASSUMPTIONS: &str = "There are two clients and one fault, at its worst moment. The holder \
-    got the lock without waiting; after a wait in a queue, up to a third of its lease can be used up. \
-    With jitter, the worst delays count. Add a safety margin of your own.";
+pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
+    run takes the lock once: with more clients in a queue, you may need a longer lease. Leases are \
+    tried in whole seconds. Add a safety margin of your own.";
 
 /// One answer in the table of limits.
 pub struct Row {
@@ -37,10 +37,10 @@ impl Report {
         };
         let data = match self.own.loss {
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
-                "No lease rules that out. The right check at the storage does."
+                "A longer lease only moves the limit. The right check at the storage prevents the loss."
             }
             Loss::ByFault(_) => {
-                "A fault can still lose data. The right check at the storage prevents that."
+                "One fault can lose data. The right check at the storage prevents that."
             }
             Loss::RuledOut => "Your storage’s check rules out lost data.",
             Loss::NotFound => "Your storage does not rule out lost data.",
@@ -73,14 +73,14 @@ impl Report {
         };
         [
             Row {
-                question: "Keeps the lock through any freeze of up to",
+                question: "Longest freeze that never costs the lock",
                 answer: limits.freeze.length.map_or("none".into(), rounded_down),
                 is_bad: !survives,
                 witness: Some(limits.freeze.witness),
             },
             Row {
-                question: "After a crash, the next client has the lock within",
-                answer: limits.takeover.length.map_or("never".into(), rounded_up),
+                question: "Longest wait after a crash",
+                answer: limits.takeover.length.map_or("endless".into(), rounded_up),
                 is_bad: limits.takeover.length.is_err(),
                 witness: Some(limits.takeover.witness),
             },

@@ -165,7 +165,7 @@ impl Map {
     /// How the run ends with the values at two places; nothing, if it is not known yet.
     pub fn class(&self, across: usize, up: usize) -> Option<OutcomeClass> {
         let value = self.up.value(up);
-        self.columns.get(across).map(|column| headline_at(column, value))
+        self.columns.get(across).map(|column| class_at(column, value))
     }
 
     /// The ways in which runs end, as far as they are known.
@@ -189,7 +189,7 @@ impl Map {
 }
 
 /// How a run ends with a value, by the boundaries of its column.
-fn headline_at(column: &[Boundary], value: Duration) -> OutcomeClass {
+fn class_at(column: &[Boundary], value: Duration) -> OutcomeClass {
     let below = column.iter().rev().find(|boundary| boundary.from <= value);
     below.or(column.first()).map_or(OutcomeClass::Safe, |boundary| boundary.class)
 }
@@ -250,7 +250,7 @@ mod tests {
             let (across, up) = (any(&map.across), any(&map.up));
             let column = map.column_at(across).expect("the map is finished");
             let run = Setup::new(map.params_at(across, up)).expect("possible");
-            wrong += u32::from(headline_at(&column, up) != Outcome::of(run).class());
+            wrong += u32::from(class_at(&column, up) != Outcome::of(run).class());
         }
         wrong
     }

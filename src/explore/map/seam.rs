@@ -1,7 +1,7 @@
 //! How boundaries go on from one column of a map to the next.
 
 use super::axes::Range;
-use super::headline_at;
+use super::class_at;
 use crate::sim::{Boundary, Duration, OutcomeClass};
 
 /// A boundary that moves by more than this many half steps between two columns is looked at more
@@ -148,6 +148,6 @@ pub fn differences(
     ends.push(last);
     ends.sort_unstable();
     ends.dedup();
-    let differs = |pair: &&[Duration]| headline_at(left, pair[0]) != headline_at(right, pair[0]);
+    let differs = |pair: &&[Duration]| class_at(left, pair[0]) != class_at(right, pair[0]);
     ends.windows(2).filter(differs).map(|pair| (pair[0], pair[1])).collect()
 }

@@ -90,7 +90,7 @@ impl Servers {
 fn server_of(kind: FaultKind) -> Option<ServerId> {
     match kind {
         FaultKind::Partition { server, .. } => server,
-        FaultKind::Delay { way, .. } => way.server(),
+        FaultKind::Delay { route, .. } => route.server(),
         FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => Some(server),
         FaultKind::Pause { .. }
         | FaultKind::Crash { .. }
@@ -262,7 +262,7 @@ impl Branch {
                 {
                     Beginning::Possible
                 }
-                FaultKind::Delay { client, way: Route::ToStorage, .. } if client == writer => {
+                FaultKind::Delay { client, route: Route::ToStorage, .. } if client == writer => {
                     Beginning::Possible
                 }
                 FaultKind::Pause { .. }
@@ -309,10 +309,10 @@ impl Branch {
             FaultKind::Jump { .. } if self.world.steps_clocks() => {
                 Beginning::earlier_unless(self.since.service || self.since.storage)
             }
-            FaultKind::Delay { client, way, .. } => {
+            FaultKind::Delay { client, route, .. } => {
                 let sends = |sender: Node| self.world.may_concern(|node| node == sender);
                 // As long as no message is sent, it makes no difference when the loss begins.
-                match way {
+                match route {
                     Route::ToStorage => Beginning::Impossible,
                     Route::FromStorage => Beginning::later_unless(sends(Node::Storage)),
                     Route::ToService(_) => Beginning::later_unless(sends(Node::Client(client))),

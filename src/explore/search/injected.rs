@@ -81,7 +81,7 @@ fn without_length(kind: FaultKind) -> FaultKind {
         FaultKind::Pause { client, .. } => FaultKind::Pause { client, length },
         FaultKind::Split { client, .. } => FaultKind::Split { client, length: none },
         FaultKind::SetClock { client, to, .. } => FaultKind::SetClock { client, to, by: length },
-        FaultKind::Delay { client, way, .. } => FaultKind::Delay { client, way, by: none },
+        FaultKind::Delay { client, route, .. } => FaultKind::Delay { client, route, by: none },
         FaultKind::Partition { client, server, .. } => {
             FaultKind::Partition { client, server, length: none }
         }

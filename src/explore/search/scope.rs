@@ -116,8 +116,8 @@ impl Scope {
             }
             SearchedFault::Crash => clients().map(|client| FaultKind::Crash { client }).collect(),
             SearchedFault::Delay => {
-                let (way, by) = (Route::ToStorage, Some(longest));
-                clients().map(|client| FaultKind::Delay { client, way, by }).collect()
+                let (route, by) = (Route::ToStorage, Some(longest));
+                clients().map(|client| FaultKind::Delay { client, route, by }).collect()
             }
             SearchedFault::Partition => {
                 // Where there is one server, it is the service.
@@ -160,7 +160,7 @@ impl Scope {
                     [Route::ToStorage, Route::FromStorage].into_iter().chain(service)
                 };
                 let losses = |client: ClientId| {
-                    ways().map(move |way| FaultKind::Delay { client, way, by: None })
+                    ways().map(move |route| FaultKind::Delay { client, route, by: None })
                 };
                 clients().flat_map(losses).collect()
             }

@@ -114,7 +114,8 @@ pub fn in_plain_words(setup: &Setup, findings: &Findings) -> String {
             format!("This is enough: {}.", faults.join("; "))
         }
         (SearchAnswer::No, _) => format!(
-            "We tried {} ways to add one fault. None of them loses data.",
+            "We tried {} ways to add one fault. None of them loses data. We did not try lost \
+             messages, wrong clocks of clients, or an old server that lives on.",
             grouped(findings.runs)
         ),
         (SearchAnswer::NothingAdded, _) => {
@@ -147,14 +148,14 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
             format!("{client} freezes for {} s", rounded(length))
         }
         FaultKind::Crash { client } => format!("{client} crashes"),
-        FaultKind::Delay { client, way, by } => {
-            let message = route_name(client, way, setup);
+        FaultKind::Delay { client, route, by } => {
+            let message = route_name(client, route, setup);
             let what = match by {
                 Some(by) => format!("{message} takes {} s longer on its way", rounded(by)),
                 None => format!("{message} is lost"),
             };
             // A late write begins when it is sent, whatever its start says.
-            if way == Route::ToStorage {
+            if route == Route::ToStorage {
                 return what;
             }
             what

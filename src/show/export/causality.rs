@@ -224,7 +224,7 @@ impl<'a> Past<'a> {
         let usual = self.setup.params().latency + self.setup.params().jitter;
         let delays = self.setup.faults().into_iter().filter_map(|fault| match fault.kind {
             // The delay of a write is known from its event.
-            FaultKind::Delay { way: Route::ToStorage, .. } => None,
+            FaultKind::Delay { route: Route::ToStorage, .. } => None,
             FaultKind::Delay { by, .. } => Some(by.unwrap_or(FOR_EVER)),
             FaultKind::Pause { .. }
             | FaultKind::Crash { .. }
@@ -247,8 +247,8 @@ impl<'a> Past<'a> {
     /// one whose own message has had the time to arrive, or else the first of all.
     fn sent_by(&self, places: &Places, client: ClientId, now: Time) -> Option<usize> {
         let places = &places[client.index()];
-        let way = self.longest_way();
-        let in_time = places.partition_point(|&index| self.events[index].at + way <= now);
+        let route = self.longest_way();
+        let in_time = places.partition_point(|&index| self.events[index].at + route <= now);
         places.get(in_time.saturating_sub(1)).copied()
     }
 

@@ -213,7 +213,7 @@ impl Drawing<'_> {
     /// for the lock service, below for the storage.
     fn draw_strays(&mut self, lane: Lane, client: &ClientAttempt) {
         for delayed in &client.delays {
-            let (y, aside) = match delayed.way {
+            let (y, aside) = match delayed.route {
                 Route::ToService(_) | Route::FromService(_) => (lane.top, -11.0),
                 Route::ToStorage | Route::FromStorage => (lane.bottom(), 11.0),
             };
@@ -231,7 +231,7 @@ impl Drawing<'_> {
             if self.lanes.sizes.disc == 0.0 {
                 continue;
             }
-            let message = message_name(client.id, delayed.way, delayed.topic, self.run.setup());
+            let message = message_name(client.id, delayed.route, delayed.topic, self.run.setup());
             let words = match delayed.by {
                 Some(by) => {
                     let late = format!("{} late", seconds(by));

@@ -62,10 +62,10 @@ impl Drawing<'_> {
             let y = (from.1 + below.top) / 2.0;
             let x = at((y - from.1) / (to.1 - from.1)).0;
             let latency = self.run.setup().params().latency;
-            let way = about(arrival.at.since(arrival.write.sent).saturating_sub(latency));
+            let route = about(arrival.at.since(arrival.write.sent).saturating_sub(latency));
             let words = vec![
-                format!("{client}’s write is on its way for {way}"),
-                format!("on its way for {way}"),
+                format!("{client}’s write is on its way for {route}"),
+                format!("on its way for {route}"),
                 "on its way".into(),
             ];
             let note = self.note(words, Near::Start(x + 14.0), y, arrival.write.sent, Ink::Ink);

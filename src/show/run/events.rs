@@ -43,8 +43,8 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
             }
             EventKind::Finished => client.over = at,
             EventKind::StartedOver => tries.push(std::mem::replace(&mut client, idle(id, at))),
-            EventKind::Delayed { way, topic, by } => {
-                client.delays.push(DelayedMessage { at, way, topic, by });
+            EventKind::Delayed { route, topic, by } => {
+                client.delays.push(DelayedMessage { at, route, topic, by });
             }
             EventKind::CutOff { server, length } => {
                 let to = length.map_or(NEVER, |length| at + length);

@@ -98,7 +98,7 @@ pub struct DelayedMessage {
     /// When it was sent.
     pub at: Time,
     /// Which way.
-    pub way: Route,
+    pub route: Route,
     /// What it is about.
     pub topic: Topic,
     /// How much later than usual it arrives, if it does.

@@ -2,9 +2,9 @@
 //! `words/steps`.
 
 use super::{Beat, BeatKind, Message, Weight};
-use crate::show::phrases::{number, seconds};
+use crate::show::phrases::{never_get_the_lock, number, seconds};
 use crate::show::run::{ClientAttempt, Refused, Run, Turn};
-use crate::show::words::{capital, clients, server_name, service_name};
+use crate::show::words::{capital, server_name, service_name};
 use crate::sim::{
     ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, Refusal, ServerId, Time,
 };
@@ -20,8 +20,7 @@ pub fn beats(run: &Run) -> Vec<Beat> {
     }
     let waiting = &run.trace.outcome.waiting;
     if !waiting.is_empty() {
-        let verb = if waiting.len() > 1 { "get" } else { "gets" };
-        let caption = format!("{} never {verb} the lock.", clients(waiting));
+        let caption = never_get_the_lock(run, waiting);
         beats.push(Beat { is_key: true, ..great(BeatKind::Never, run.end, caption) });
     }
     beats.sort_by_key(|beat| beat.at);

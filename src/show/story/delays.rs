@@ -17,11 +17,11 @@ impl CaptionWriter<'_> {
         }
         let id = client.id;
         let delayed = client.delays.iter().find(|delayed| delayed.at == at)?;
-        if delayed.way == Route::ToStorage {
+        if delayed.route == Route::ToStorage {
             let caption = format!("{id} sends its data. It never arrives.");
             return Some(great(BeatKind::Fault, at, caption));
         }
-        let message = capital(&message_name(id, delayed.way, delayed.topic, self.run.setup()));
+        let message = capital(&message_name(id, delayed.route, delayed.topic, self.run.setup()));
         let caption = match delayed.by {
             Some(by) => format!("{message} is held up for {}.", seconds(by)),
             None => format!("{message} is lost on its way."),
@@ -57,7 +57,7 @@ impl CaptionWriter<'_> {
         let turn = self.run.turns.get(turn).filter(|turn| turn.client == client.id)?;
         let is_news = |delayed: &&DelayedMessage| {
             delayed.at == turn.span.from
-                && matches!(delayed.way, Route::FromService(_))
+                && matches!(delayed.route, Route::FromService(_))
                 && matches!(delayed.topic, Topic::Grant | Topic::News)
         };
         client.delays.iter().find(is_news).filter(|_| self.run.servers().is_none())

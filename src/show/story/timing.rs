@@ -44,11 +44,11 @@ pub fn tell(run: &Run, mut beats: Vec<Beat>) -> Story {
 fn lay_out(beats: &mut [Beat], axis: &TimeAxis) -> f64 {
     let (mut start, mut at) = (0.0, Time::ZERO);
     for beat in beats {
-        let way = (axis.x(beat.from) - axis.x(at)).max(0.0) / WIDTH;
+        let route = (axis.x(beat.from) - axis.x(at)).max(0.0) / WIDTH;
         let least = if beat.kind == BeatKind::End { 300.0 } else { 160.0 };
         beat.since = at;
         beat.start = start;
-        beat.travel = if way > 0.0 { least + 900.0 * (way * 2.2).min(1.0) } else { 0.0 };
+        beat.travel = if route > 0.0 { least + 900.0 * (route * 2.2).min(1.0) } else { 0.0 };
         beat.flight = match (&beat.message, beat.is_hit()) {
             (None, _) => 0.0,
             (Some(_), true) => 950.0,

@@ -44,11 +44,11 @@ fn fault(run: &Run, kind: FaultKind) -> String {
     match kind {
         FaultKind::Pause { client, length } => format!("{client} froze for {}", seconds(length)),
         FaultKind::Crash { client } => format!("{client} crashed"),
-        FaultKind::Delay { client, way, by } => {
+        FaultKind::Delay { client, route, by } => {
             let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
-            let message = match delayed.find(|it| (it.way, it.by) == (way, by)) {
-                Some(delayed) => message_name(client, way, delayed.topic, setup),
-                None => route_name(client, way, setup),
+            let message = match delayed.find(|it| (it.route, it.by) == (route, by)) {
+                Some(delayed) => message_name(client, route, delayed.topic, setup),
+                None => route_name(client, route, setup),
             };
             match by {
                 Some(by) => format!("{message} was {} late", seconds(by)),
@@ -142,5 +142,17 @@ pub fn subject(cause: &Cause) -> Option<ClientId> {
     match fault.kind {
         FaultKind::Pause { client, .. } | FaultKind::Partition { client, .. } => Some(client),
         _ => None,
+    }
+}
+
+/// Whether a reader would be misled without this condition. The verdict has the lease and the number
+/// of a client's servers anyway.
+pub fn is_worth_naming(run: &Run, condition: &Cause) -> bool {
+    match condition {
+        Cause::Fault(fault) => !matches!(fault.kind, FaultKind::Partition { server: Some(_), .. }),
+        Cause::Setting(key) => {
+            [&schema::WORK, &schema::RENEW, &schema::LATENCY].contains(key)
+                && setting(run, key).is_some()
+        }
     }
 }

@@ -12,11 +12,15 @@ const NOTHING_LOST: &str = "Nothing is lost.";
 pub fn protected(run: &Run) -> (String, String) {
     if let Some(refused) = run.conflict().or(run.refused.first()) {
         let client = refused.write.client;
-        let title = match refused.late || has_saved(run, client) {
+        let title = match refused.late || attempts(run, client) > 1 {
             true => safe_data(run),
             false => format!("{} {client} has to try again.", safe_data(run)),
         };
-        return (title, refusal(run, refused));
+        let all = match run.refused.len() {
+            1 => String::new(),
+            many => format!(" In all, {} writes were refused.", number(many)),
+        };
+        return (title, refusal(run, refused) + &all);
     }
     let late = run
         .first_late_save()
@@ -38,9 +42,17 @@ fn has_saved(run: &Run, client: ClientId) -> bool {
     run.saved.iter().any(|saved| saved.write.client == client)
 }
 
+fn attempts(run: &Run, client: ClientId) -> usize {
+    run.tries().filter(|attempt| attempt.id == client).count()
+}
+
 /// What became of a client that has failed once.
-fn starts_over(run: &Run, client: ClientId) -> &'static str {
-    if has_saved(run, client) { "began again" } else { "has to start over" }
+fn starts_over(run: &Run, client: ClientId) -> String {
+    match attempts(run, client) {
+        1 => "has to start over".into(),
+        _ if has_saved(run, client) => "began again".into(),
+        many => format!("saved nothing in {} attempts", number(many)),
+    }
 }
 
 fn refusal(run: &Run, refused: &Refused) -> String {
@@ -66,7 +78,11 @@ fn refusal(run: &Run, refused: &Refused) -> String {
     };
     let late = if refused.late { "late " } else { "" };
     let retried = run.saved.iter().any(|it| it.write.client == client && it.event > refused.event);
-    let then = if retried { format!(" {client} began again, and saved.") } else { String::new() };
+    let then = match attempts(run, client) {
+        _ if retried => format!(" {client} began again, and saved."),
+        1 => String::new(),
+        _ => format!(" {client} {}.", starts_over(run, client)),
+    };
     format!("The storage refused {client}’s {late}write: {since}.{then}")
 }
 

@@ -3,13 +3,13 @@
 mod causes;
 mod harmless;
 
-use super::phrases::{number, owners, seconds};
+use super::phrases::{never_get_the_lock, number, owners, seconds};
 use super::run::Run;
 use super::words::{capital, clients, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
 use crate::link::schema;
 use crate::sim::{ClientId, OutcomeClass, Policy};
-use causes::{careless_renewal, clauses, subject, takes_time};
+use causes::{careless_renewal, clauses, is_worth_naming, subject, takes_time};
 
 /// The end of a run in a few sentences.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -40,6 +40,11 @@ pub fn verdict(run: &Run) -> Verdict {
         }
         None => harmless::safe(run),
     };
+    let mut conditions = main.map(|main| main.conditions.clone()).unwrap_or_default();
+    conditions.retain(|it| is_worth_naming(run, it) && !diagnosis.causes().contains(it));
+    if !conditions.is_empty() {
+        reason += &format!(" Also, {}.", clauses(run, &conditions));
+    }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
@@ -62,11 +67,7 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
         }
         Harm::LateWrite => format!("{who} wrote late."),
         Harm::NoProgress if victims.is_empty() => "Nothing is saved.".into(),
-        Harm::NoProgress => {
-            let had_it = run.tries().any(|it| victims.contains(&it.id) && it.got.is_some());
-            let verb = if victims.len() > 1 { "get" } else { "gets" };
-            format!("{who} never {verb} the lock{}.", if had_it { " again" } else { "" })
-        }
+        Harm::NoProgress => never_get_the_lock(run, victims),
     }
 }
 
@@ -78,7 +79,7 @@ fn data_of(clients: &[ClientId]) -> String {
     }
 }
 
-fn reason(run: &Run, Finding { harm, victims, causes }: &Finding) -> String {
+fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String {
     let mut why = clauses(run, causes);
     // etcd keeps its small letter.
     if !why.starts_with(service_name(run.setup().params().service)) {
@@ -87,7 +88,8 @@ fn reason(run: &Run, Finding { harm, victims, causes }: &Finding) -> String {
     let has_lapsed = run.tries().any(|client| client.lease_over.is_some());
     if !why.ends_with(')')
         && causes.iter().all(takes_time)
-        && (has_lapsed || *harm == Harm::NoProgress)
+        && has_lapsed
+        && *harm != Harm::NoProgress
     {
         why += &format!(" on a lease of {}", seconds(run.setup().granted_lease()));
     }

@@ -9,9 +9,9 @@ pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
     match *kind {
         FaultKind::Pause { client, .. } => format!("{client}’s pause"),
         FaultKind::Crash { client } => format!("{client}’s crash"),
-        FaultKind::Delay { client, way, by } => {
+        FaultKind::Delay { client, route, by } => {
             let what = if by.is_some() { "delay" } else { "loss" };
-            format!("{what} of {}", route_name(client, way, setup))
+            format!("{what} of {}", route_name(client, route, setup))
         }
         FaultKind::Partition { client, server, .. } => {
             let end = server.map_or(service.into(), |server| server_name(server, setup));
@@ -32,8 +32,8 @@ pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
 }
 
 /// The next message that a client sends or gets on this way.
-pub fn route_name(client: ClientId, way: Route, setup: &Setup) -> String {
-    match way {
+pub fn route_name(client: ClientId, route: Route, setup: &Setup) -> String {
+    match route {
         Route::ToStorage => format!("{client}’s write"),
         Route::FromStorage => format!("the storage’s next answer to {client}"),
         Route::ToService(server) => format!("{client}’s next message to {}", end(server, setup)),
@@ -44,7 +44,7 @@ pub fn route_name(client: ClientId, way: Route, setup: &Setup) -> String {
 }
 
 /// A message on its way, by what it is about.
-pub fn message_name(client: ClientId, way: Route, topic: Topic, setup: &Setup) -> String {
+pub fn message_name(client: ClientId, route: Route, topic: Topic, setup: &Setup) -> String {
     let question = match topic {
         Topic::Request | Topic::Grant => "request for the lock",
         Topic::Renewal => "renewal",
@@ -54,7 +54,7 @@ pub fn message_name(client: ClientId, way: Route, topic: Topic, setup: &Setup) -
         Topic::News => "question",
     };
     let is_one = setup.servers() == 1;
-    match (way, topic) {
+    match (route, topic) {
         (Route::ToService(server), _) if !is_one => {
             format!("{client}’s {question} to {}", end(server, setup))
         }

@@ -111,7 +111,7 @@ impl World {
             | FaultKind::Partition { length: Some(length), .. }
             | FaultKind::Split { length: Some(length), .. } => Some(begun + length),
             FaultKind::ServerCrash { down, .. } => down.map(|down| begun + down),
-            FaultKind::Delay { client, way: Route::ToStorage, by: Some(_) } => {
+            FaultKind::Delay { client, route: Route::ToStorage, by: Some(_) } => {
                 self.event_queue.time_of(|what| is_write(client, what))
             }
             FaultKind::Delay { .. }
@@ -129,7 +129,7 @@ impl World {
     pub fn settle(&mut self, begun: Time, kind: FaultKind, to: Time) -> Duration {
         let end = self.end_of(begun, kind).unwrap_or(to);
         match kind {
-            FaultKind::Delay { client, way: Route::ToStorage, by: Some(_) } => {
+            FaultKind::Delay { client, route: Route::ToStorage, by: Some(_) } => {
                 self.event_queue.move_to(end, to, |what| is_write(client, what));
             }
             FaultKind::Pause { .. }

@@ -90,8 +90,8 @@ fn plain(kind: EventKind) -> EventKind {
         EventKind::LivesOn { client, .. } => EventKind::LivesOn { client, length: None },
         EventKind::ServerDown { .. } => EventKind::ServerDown { down: None },
         EventKind::CutOff { server, .. } => EventKind::CutOff { server, length: None },
-        EventKind::Delayed { way, topic, by } => {
-            EventKind::Delayed { way, topic, by: by.map(|_| Duration::ZERO) }
+        EventKind::Delayed { route, topic, by } => {
+            EventKind::Delayed { route, topic, by: by.map(|_| Duration::ZERO) }
         }
         EventKind::WriteAccepted { write, .. } => {
             EventKind::WriteAccepted { write: plain_write(write), version }

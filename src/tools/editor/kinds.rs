@@ -24,7 +24,7 @@ pub(super) fn kinds(setup: &Setup, whose: Whose) -> Vec<FaultKind> {
             let mut kinds = vec![
                 FaultKind::Pause { client, length },
                 FaultKind::Crash { client },
-                FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
+                FaultKind::Delay { client, route: Route::ToStorage, by: Some(length) },
                 FaultKind::Partition { client, server: None, length: Some(length) },
             ];
             if setup.servers() > 1 {

@@ -185,9 +185,10 @@ fn delays(client: ClientId, setup: &Setup) -> Vec<FaultKind> {
     let several = ServerId::first(setup.servers()).filter(|_| setup.servers() > 1).map(Some);
     let ends = [None].into_iter().chain(several);
     let ways = ends.flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
-    let late = ways.chain([Route::FromStorage]).flat_map(|way| [(way, Some(ADDED)), (way, None)]);
+    let late =
+        ways.chain([Route::FromStorage]).flat_map(|route| [(route, Some(ADDED)), (route, None)]);
     let all = [(Route::ToStorage, None)].into_iter().chain(late);
-    all.map(|(way, by)| FaultKind::Delay { client, way, by }).collect()
+    all.map(|(route, by)| FaultKind::Delay { client, route, by }).collect()
 }
 
 /// What happens, in words that follow the name of the one to whom it happens.
@@ -195,8 +196,8 @@ fn phrase(kind: &FaultKind) -> String {
     match kind {
         FaultKind::Pause { .. } => "freezes".into(),
         FaultKind::Crash { .. } => "crashes".into(),
-        FaultKind::Delay { way, by: Some(_), .. } => format!("has {} held up", message(*way)),
-        FaultKind::Delay { way, by: None, .. } => format!("loses {} on the way", message(*way)),
+        FaultKind::Delay { route, by: Some(_), .. } => format!("has {} held up", message(*route)),
+        FaultKind::Delay { route, by: None, .. } => format!("loses {} on the way", message(*route)),
         FaultKind::Partition { server: None, .. } => "cannot reach the lock service".into(),
         FaultKind::Partition { server: Some(server), .. } => {
             format!("cannot reach server {}", server.number())
@@ -212,12 +213,12 @@ fn phrase(kind: &FaultKind) -> String {
 }
 
 /// A message in words that follow "A loses", such as "its data".
-fn message(way: Route) -> String {
+fn message(route: Route) -> String {
     let end = |server: Option<ServerId>| match server {
         Some(server) => format!("server {}", server.number()),
         None => "the lock service".into(),
     };
-    match way {
+    match route {
         Route::ToStorage => "its data".into(),
         Route::FromStorage => "an answer of the storage".into(),
         Route::ToService(server) => format!("a message to {}", end(server)),

@@ -1,13 +1,13 @@
 // The page below the simulator: the questions about the reader's own lock, the table, the article.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, open, says, scrollsSideways } from "../simulator";
+import { axe, complaints, holdBack, open, says, scrollsSideways } from "../simulator";
 
 const question = (page: Page, name: string) => page.locator("details.ask").filter({ hasText: name });
 const answer = (page: Page, name: string) => question(page, name).locator("summary strong");
 
 const MAP = "How does the run above end with other lengths?";
-const SEARCH = "Does a search with one more fault find lost data?";
+const SEARCH = "Does a search of common faults find lost data?";
 
 const limits = (page: Page) => page.locator(".limits table a");
 
@@ -49,10 +49,21 @@ test("the lease that fits follows from the reader's numbers, and using it change
 test("an answer opens the run at that limit, and the focus follows", async ({ page }) => {
   await open(page, "work=40&pause=12&lease=10&ask=lease");
   await page.getByRole("link", { name: "6.6 s" }).click();
+  await expect(page.locator("#witness")).toContainText("Nothing is lost.");
+  await expect(page).toHaveURL(/\?lease=10&pause=12&work=40&ask=lease$/);
+  await page.locator("#witness").getByRole("link", { name: "Show above" }).click();
   await expect(page).toHaveURL(/faults=pause:A:[\d.]+:6\.666/);
   await expect(says(page)).toHaveText("Nothing is lost.");
   await expect(page.locator("#simulator .play")).toBeFocused();
   await expect(page.locator("#simulator .play")).toBeInViewport();
+});
+
+test("a button that is pressed before its chunk has loaded still does its job", async ({ page }) => {
+  const letGo = await holdBack(page, "**/split_answers.wasm");
+  await open(page);
+  await page.getByRole("button", { name: "Use a lease of 9 s" }).click();
+  letGo();
+  await expect(page).toHaveURL(/\?lease=9$/);
 });
 
 test("a number that is ambiguous or too large is explained beside its field", async ({ page }) => {

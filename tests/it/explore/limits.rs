@@ -93,7 +93,11 @@ fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
         let report = Report::of(&setup);
         let own = report.own.freeze.length.map(|longest| (setup.params().lease, longest));
         let advised = report.lease.length.map(|lease| (lease, report.freeze));
-        for (lease, length) in own.into_iter().chain(advised) {
+        for (lease, length) in own
+            .into_iter()
+            .chain(advised)
+            .flat_map(|(lease, length)| [(lease, length), (lease, length * 9 / 10)])
+        {
             for (_, trace) in with_fault(&setup, lease, FaultKind::Pause { client: A, length }) {
                 assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
             }
@@ -146,4 +150,37 @@ fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
         assert_eq!(Search::new(&setup, Bounds::default()).finish().query(), None);
     }
+}
+
+#[test]
+fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
+    let once_wrong = [
+        "lease=9&clients=5",
+        "work=2&pause=20&lease=23&clients=4",
+        "service=redis&scenario=overrun&pause=2&work=6",
+    ];
+    let random = search_bases().filter(|setup| setup.faults().is_empty()).take(150);
+    for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
+        let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
+        if let Some(found) = Search::new(&setup, bounds).finish().counterexample {
+            let length = found.faults.iter().next().map(|fault| fault.kind.length());
+            assert!(
+                !Report::of(&setup).own.survives(length.unwrap_or_default()),
+                "{}",
+                link(&run(found).setup)
+            );
+        }
+    }
+}
+
+#[test]
+fn a_freeze_that_loses_data_only_with_bad_timing_is_said_to_lose_data() {
+    for link in ["pause=4.6", "pause=4.9&starts=0.45,0.7", "service=redis&retry=10000&pause=5"] {
+        assert!(matches!(report(link).own.loss, Loss::ByOwnFreeze(_)), "{link}");
+    }
+}
+
+#[test]
+fn the_shortest_lease_is_not_longer_than_a_lease_of_the_reader_that_fits() {
+    assert_eq!(report("service=redis&lease=8.7").lease.length, Ok(millis(8_700)));
 }

@@ -189,8 +189,10 @@ fn a_server_that_has_lost_its_memory_stays_away_in_a_custom_run_too() {
 }
 
 #[test]
-fn a_pause_after_the_write_has_left_is_not_to_blame() {
-    let trace = linked("scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
+fn a_pause_after_the_write_has_left_is_not_to_blame_unless_it_stops_renewals() {
+    let renewing = said("scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
+    assert!(renewing.ends_with("Also, A froze for 8 s."), "{renewing}");
+    let trace = linked("renew=off&scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
     let said = crate::support::said(&trace);
     assert!(said.contains("A’s write was 8 s late") && !said.contains("froze"), "{said}");
 }

@@ -30,7 +30,7 @@ fn the_verdict_says_what_went_wrong_and_why() {
         ("latency=5000&lease=0.5&obey=on", "B lost its place in the queue."),
         (
             "service=redis&latency=5000&lease=0.5",
-            "A and B never get the lock. Each message took 5 s",
+            "A and B never get to use the lock. Each message took 5 s",
         ),
         ("scenario=overrun&pause=300&renew=on&clients=5&work=300", "All five are saved."),
         ("latency=5000", "Each message took 5 s and A froze for 8 s"),
@@ -180,6 +180,24 @@ fn statements_that_were_once_false_are_true() {
         (
             "service=zookeeper&lease=30&work=5&obey=on&scenario=custom&faults=failover:service:1",
             "A was disconnected from ZooKeeper with 29 s of its lease left",
+        ),
+        (
+            "service=redis&scenario=custom&faults=pause:A:work:4.3,pause:A:write:0.5",
+            "4.3 s on a lease of 5 s. B saved last. Also, A froze for 0.5 s.",
+        ),
+        ("service=redis&work=4.8&pause=0.4", "Also, the work took 4.8 s."),
+        ("scenario=delay", "Also, renewals stopped at the write."),
+        (
+            "storage=conditional&scenario=custom&faults=pause:B:3:9,pause:A:0.5:8",
+            "B froze for 9 s.",
+        ),
+        (
+            "work=2&lease=11&clients=4&starts=0,0.1,0.6,0.8&scenario=custom&faults=pause:C:4.22:8",
+            "C never gets to use the lock.",
+        ),
+        (
+            "service=redis&work=30&storage=value&again=on&scenario=normal",
+            "A saved nothing in three attempts. In all, five writes were refused.",
         ),
         ("service=redis&renew=on&extend=naive", "A set its expired key again."),
         (

@@ -62,5 +62,9 @@ fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
     let story = Story::new(&run);
     assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
     let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").setup);
-    assert!(verdict(&vain).reason.contains("has to start over"), "{:?}", verdict(&vain));
+    assert!(
+        verdict(&vain).reason.contains("saved nothing in three attempts"),
+        "{:?}",
+        verdict(&vain)
+    );
 }

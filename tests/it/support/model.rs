@@ -171,14 +171,14 @@ impl State {
             (
                 FaultKind::Pause { client, .. }
                 | FaultKind::Crash { client }
-                | FaultKind::Delay { client, way: Route::ToStorage, .. },
+                | FaultKind::Delay { client, route: Route::ToStorage, .. },
                 Place::Write(writer),
             ) => {
                 client == writer
                     && (self.at_write.iter().filter(|(id, _)| *id == writer).count() == 1
                         || matches!(kind, FaultKind::Delay { .. }))
             }
-            (FaultKind::Delay { way: Route::ToStorage, .. }, Place::Step(_))
+            (FaultKind::Delay { route: Route::ToStorage, .. }, Place::Step(_))
             | (_, Place::Write(_)) => false,
             (FaultKind::Pause { client, .. } | FaultKind::Crash { client }, Place::Step(_)) => {
                 !self.world.is_done(client)

@@ -63,7 +63,7 @@ fn faults() -> impl Strategy<Value = Fault> {
         |(kind, client, server, length, (anchor, offset), [flag, is_back, is_one, is_storage])| {
             let some = Some(length).filter(|_| flag);
             let end = Some(server).filter(|_| is_one);
-            let way = match (is_storage, is_back) {
+            let route = match (is_storage, is_back) {
                 (true, true) => Route::FromStorage,
                 (true, false) => Route::ToStorage,
                 (false, true) => Route::FromService(end),
@@ -72,8 +72,8 @@ fn faults() -> impl Strategy<Value = Fault> {
             let kind = match kind {
                 0 | 1 => FaultKind::Pause { client, length },
                 2 => FaultKind::Crash { client },
-                3 => FaultKind::Delay { client, way: Route::ToStorage, by: Some(length) },
-                7 => FaultKind::Delay { client, way, by: some },
+                3 => FaultKind::Delay { client, route: Route::ToStorage, by: Some(length) },
+                7 => FaultKind::Delay { client, route, by: some },
                 4 => FaultKind::Partition {
                     client,
                     server: Some(server).filter(|_| flag),

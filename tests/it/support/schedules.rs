@@ -180,14 +180,14 @@ impl All {
             let starts = times.map(|at| (Start::At(*at), *at));
             let at_write = match kind {
                 FaultKind::Pause { client, .. }
-                | FaultKind::Delay { client, way: Route::ToStorage, .. }
+                | FaultKind::Delay { client, route: Route::ToStorage, .. }
                 | FaultKind::Crash { client } => {
                     let (anchor, offset) = (Anchor::Write, Duration::ZERO);
                     Some((Start::After { client, anchor, offset }, from))
                 }
                 _ => None,
             };
-            let only_at_write = matches!(kind, FaultKind::Delay { way: Route::ToStorage, .. });
+            let only_at_write = matches!(kind, FaultKind::Delay { route: Route::ToStorage, .. });
             // Nothing happens to a client that is done.
             let is_over = |at: Time| {
                 let gone = |&(client, over): &(ClientId, Time)| {
@@ -279,8 +279,8 @@ impl All {
                     kinds.extend(clients.iter().map(|&client| FaultKind::Crash { client }));
                 }
                 SearchedFault::Delay => kinds.extend(clients.iter().map(|&client| {
-                    let (way, by) = (Route::ToStorage, Some(longest));
-                    FaultKind::Delay { client, way, by }
+                    let (route, by) = (Route::ToStorage, Some(longest));
+                    FaultKind::Delay { client, route, by }
                 })),
                 SearchedFault::Partition => {
                     let several = servers.iter().filter(|_| servers.len() > 1).map(|id| Some(*id));
@@ -333,7 +333,7 @@ impl All {
                     let ways: Vec<Route> =
                         [Route::ToStorage, Route::FromStorage].into_iter().chain(service).collect();
                     for &client in &clients {
-                        let loss = |&way: &Route| FaultKind::Delay { client, way, by: None };
+                        let loss = |&route: &Route| FaultKind::Delay { client, route, by: None };
                         kinds.extend(ways.iter().map(loss));
                     }
                 }

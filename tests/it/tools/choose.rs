@@ -97,6 +97,9 @@ fn the_question_about_the_lease_keeps_the_readers_lease_work_and_pause() {
     let reader = Query::parse("service=redis&lease=7.5&work=40&pause=12").0.params;
     let expected = Query::parse("storage=fencing&mark=on&lease=7.5&work=40&pause=12&ask=lease").0;
     assert_eq!(choose(System::default(), reader.lease).lease_question(&reader), Some(expected));
+    let overrun = Query::parse("scenario=overrun&pause=300").0.params;
+    let asked = choose(System::default(), overrun.lease).lease_question(&overrun);
+    assert_eq!(asked.map(|it| it.params.work), Some(overrun.pause));
 }
 
 #[test]

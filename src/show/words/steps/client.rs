@@ -137,8 +137,8 @@ impl StepWriter<'_> {
                     )
                 }
             },
-            EventKind::Delayed { way, topic, by } => {
-                let message = capital(&message_name(me, way, topic, self.setup));
+            EventKind::Delayed { route, topic, by } => {
+                let message = capital(&message_name(me, route, topic, self.setup));
                 match by {
                     Some(by) => format!("{message} is held up on its way for {} s.", rounded(by)),
                     None => format!("{message} is lost on its way."),
@@ -296,8 +296,8 @@ impl StepWriter<'_> {
         length: Option<Duration>,
     ) -> Option<String> {
         if let Some(length) = length {
-            let mended = self.until(index, |kind| kind == EventKind::Reconnected { server });
-            let length = mended.unwrap_or(length);
+            let healed = self.until(index, |kind| kind == EventKind::Reconnected { server });
+            let length = healed.unwrap_or(length);
             let (end, length) = (self.end(server), rounded(length));
             return Some(format!(
                 "{me} cannot reach {end} for {length} s, but it can reach the storage."
