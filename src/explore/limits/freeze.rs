@@ -3,7 +3,7 @@
 //! A freeze is worst if it begins right before the holder would have done something. So it is tried
 //! before each step of the run.
 
-use super::{A, B, MICROSECOND, aligned, setup, slowest, with_fault};
+use super::{A, B, MICROSECOND, aligned, excess_delay, setup, slowest, with_fault};
 use crate::sim::{
     Duration, Ended, Event, EventKind, Fault, FaultKind, JobOfA, Node, Observer, Params, Protocol,
     SLOWEST_SEED, Start, Time, Trace, World, limits,
@@ -56,7 +56,10 @@ impl Holder {
             }
         }
         runs.dedup();
-        Holder { runs, margin: lock.jitter * 2 }
+        // Jitter can also move a write that stops the renewals to just before the next one.
+        let is_blocked = !lock.jitter.is_zero() && setup(run).job(A).blocks_on_write;
+        let blocked = if is_blocked { run.latency * 2 } else { Duration::ZERO };
+        Holder { runs, margin: lock.jitter * 2 + blocked + excess_delay(lock) }
     }
 
     /// Whether a freeze of this length never costs the lock.
@@ -95,6 +98,7 @@ impl Holder {
         let mut monitor = LeaseMonitor::default();
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
+                && at <= limits::LATEST
                 && !steady.contains(&at)
                 && world.may_concern(|node| node == Node::Client(A));
             // With a rest of its work left, a client can still hear bad news before it writes.

@@ -48,7 +48,7 @@ pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
         run: aligned(lock, lease + lock.latency + MICROSECOND),
         start: after(Anchor::Write),
     };
-    let gap = until_next_read(at_write);
+    let gap = until_next_read(at_write).min(*limits::PAUSE.end());
     let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
     if let Some(run) =
         own.into_iter().chain(own.into_iter().filter_map(with_prompt_waiter)).find(loses)

@@ -112,7 +112,7 @@ impl Limits {
                 length: length.ok_or(NoLimit::Impossible),
                 witness: worst.frozen_for(length.unwrap_or_default()),
             },
-            takeover: takeover::longest(slowest(Params { clients: 2, ..lock })),
+            takeover: takeover::longest(lock),
             loss: loss::find(lock, worst, freeze),
         };
         (limits, worst.frozen_for(freeze))
@@ -144,7 +144,13 @@ fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
 fn slowest(lock: Params) -> Params {
     // Without any latency, steps coincide, and no fault could begin between them.
     let latency = (lock.latency + lock.jitter).clamp(MICROSECOND, *limits::LATENCY.end());
-    Params { latency, jitter: (lock.latency + lock.jitter).saturating_sub(latency), ..lock }
+    Params { latency, jitter: Duration::ZERO, ..lock }
+}
+
+/// What [`slowest`] leaves out if its latency would be out of range: the rest of the delay, for the
+/// six messages of a turn with the lock.
+fn excess_delay(lock: Params) -> Duration {
+    (lock.latency + lock.jitter).saturating_sub(*limits::LATENCY.end()) * 6
 }
 
 /// The same run, begun so much later that what happened after `elapsed` coincides with a tick of

@@ -1,6 +1,6 @@
 //! The longest wait after a crash.
 
-use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, first, with_fault};
+use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, first, slowest, with_fault};
 use crate::sim::{Duration, EventKind, Fault, FaultKind, Params, Protocol, Start};
 
 /// How many of a polling client's random waits are tried.
@@ -8,6 +8,7 @@ const SEEDS: u32 = 256;
 
 /// The holder dies right after it has asked for a whole lease. The next client just misses its end.
 pub fn longest(lock: Params) -> Limit {
+    let (lock, excess) = (slowest(Params { clients: 2, ..lock }), excess_delay(lock));
     let profile = lock.profile();
     let lease = profile.granted_lease;
     let lock = aligned(lock, (lease + lock.latency).saturating_sub(MICROSECOND));
@@ -26,7 +27,7 @@ pub fn longest(lock: Params) -> Limit {
     for seed in 0..if profile.is_random { SEEDS } else { 1 } {
         let witness = Params { seed, ..run };
         let Some(wait) = first(witness, |kind| matches!(kind, EventKind::Acquired { .. }))
-            .map(|at| at.since(crash))
+            .map(|at| at.since(crash) + excess)
         else {
             return Limit { length: Err(NoLimit::Unbounded), witness };
         };

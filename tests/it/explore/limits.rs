@@ -21,6 +21,16 @@ fn answers(link: &str) -> [String; 3] {
     report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
 }
 
+/// Random locks, and rare ones whose limits were once too generous.
+fn locks() -> impl Iterator<Item = Setup> {
+    let rare = [
+        "renew=work&check=on&obey=on&latency=276&jitter=21",
+        "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
+        "lease=120&renew=off&latency=2420&jitter=3931",
+    ];
+    sample(any_setups()).take(400).chain(rare.map(|link| linked(link).setup))
+}
+
 fn costs_the_lock(trace: &Trace) -> bool {
     trace.events.iter().any(|event| match event.kind {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
@@ -89,7 +99,7 @@ fn where_no_lease_fits_renewal_is_offered() {
 
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
-    for setup in sample(any_setups()).take(400) {
+    for setup in locks() {
         let report = Report::of(&setup);
         let own = report.own.freeze.length.map(|longest| (setup.params().lease, longest));
         let advised = report.lease.length.map(|lease| (lease, report.freeze));
@@ -107,7 +117,7 @@ fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
 
 #[test]
 fn no_wait_after_a_crash_is_longer_than_its_limit() {
-    for setup in sample(any_setups()).take(400) {
+    for setup in locks() {
         let limits = Report::of(&setup).own;
         let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
         for (at, trace) in with_fault(&setup, setup.params().lease, FaultKind::Crash { client: A })
