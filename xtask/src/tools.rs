@@ -48,10 +48,13 @@ impl Tool<'_> {
         if let Some(found) = which(program).ok().filter(|found| self.works(sh, found)) {
             return Ok(found);
         }
+        // wasm-bindgen's lock file names versions that a registry may no longer offer. Cargo checks
+        // its downloads against the index all the same.
+        let locked = (program != "wasm-bindgen").then_some("--locked");
         let root = cache::installation(&format!("{package}-{version}"), |root| {
             step(&format!("Compiling {package} {version}, once (a few minutes)"), || {
                 // The tools have little to do, so optimizing them would cost more than it saves.
-                Ok(cmd!(sh, "cargo install --quiet --locked --root {root} {package}@{version} --bin {program}")
+                Ok(cmd!(sh, "cargo install --quiet {locked...} --root {root} {package}@{version} --bin {program}")
                     .env("CARGO_PROFILE_RELEASE_LTO", "off")
                     .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
                     .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
