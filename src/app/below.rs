@@ -95,6 +95,15 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
             }
         });
     }
+    // The static answers are about the usual run. The chunk replaces this element.
+    if let Ok(Some(limits)) = place.query_selector(".limits") {
+        Effect::new(move || {
+            let _ = limits.toggle_attribute_with_force(
+                "data-stale",
+                page.query.get().params != Params::default(),
+            );
+        });
+    }
     Effect::new(move || {
         if is_used.get() || says_something_else.get() {
             fetch();

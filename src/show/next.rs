@@ -94,6 +94,9 @@ pub fn next(run: &Run) -> Next {
             action: Action::Grow,
         };
     }
+    if !run.client(ClientId::A).freezes.is_empty() {
+        return again();
+    }
     begin("What if A freezes?", "", usual)
 }
 

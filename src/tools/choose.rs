@@ -274,7 +274,7 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
                 false => format!("One {name} server is enough."),
             },
             "The lock usually stops a second client from making the same report. Now and then, two \
-             will work at once, as in this picture.",
+             will work at once. The picture shows what that would do to data.",
             "If a second client could damage data or pay twice, change the first answer.",
         ),
         (Harm::Data, Target::Sql) => checked_by("the database"),

@@ -97,7 +97,11 @@ fn table(report: &Report, shown: RwSignal<Option<Query>>) -> impl IntoView + use
 fn UseLease(page: Page, report: Memo<Report>) -> impl IntoView {
     let lease = move || {
         report.with(|it| {
-            it.with_renewal.or(it.lease.length.ok().filter(|lease| *lease != it.own.lease))
+            it.with_renewal.or(it
+                .lease
+                .length
+                .ok()
+                .filter(|lease| *lease != it.own.lease && !it.is_worse_for_run))
         })
     };
     let renews = move || report.read().with_renewal.is_some();

@@ -65,12 +65,14 @@ pub struct Report {
     pub lease: Limit,
     /// The limits with that lease.
     pub fitting: Option<Limits>,
+    /// Whether the link's own run, with its faults, ends worse with that lease. Then it is no advice.
+    pub is_worse_for_run: bool,
     /// If no lease fits: one that fits once the holder renews it. It is the reader's, if that does.
     pub with_renewal: Option<Duration>,
 }
 
 impl Report {
-    /// Works out all answers. The faults of the setup play no part.
+    /// Works out all answers. The faults of the setup play no part in the limits.
     pub fn of(setup: &Setup) -> Report {
         let params = setup.as_custom();
         let freeze = if params.is_pause_work() { Duration::ZERO } else { params.pause };
@@ -88,7 +90,9 @@ impl Report {
             own.loss = Loss::ByOwnFreeze(params);
         }
         let renewing = Params { renew: Renewal::On, ..lock };
+        let class = |lease| Outcome::of(self::setup(Params { lease, ..*setup.params() })).class();
         Report {
+            is_worse_for_run: shortest.is_some_and(|lease| class(lease) < class(params.lease)),
             freeze,
             own,
             lease: Limit { length: shortest.ok_or(NoLimit::Impossible), witness },

@@ -31,7 +31,7 @@ impl Report {
                 "You can lose the lock even without a freeze.".into()
             }
             Loss::ByOwnFreeze(_) => format!("{freeze} can lose your data."),
-            _ if self.freeze.is_zero() => "Without a freeze, you keep the lock.".into(),
+            _ if self.freeze.is_zero() => "If nothing fails, you keep the lock.".into(),
             _ if self.own.survives(self.freeze) => format!("{freeze} never costs you the lock."),
             _ => format!("{freeze} can cost you the lock."),
         };
@@ -54,7 +54,12 @@ impl Report {
                 format!(" No lease of up to {longest} fits.{}", renewed.unwrap_or_default())
             }
         };
-        (title, format!("{data}{lease}"))
+        let warning = if self.is_worse_for_run {
+            " The run above ends worse with the lease that fits a freeze."
+        } else {
+            ""
+        };
+        (title, format!("{data}{lease}{warning}"))
     }
 
     /// The answers for one lease.

@@ -16,6 +16,7 @@ test("the answers are there before anything is opened, and they follow the run",
   await expect(limits(page)).toHaveText(["9 s", "4.3 s", "8.3 s", "5.6 s", "9.6 s", "Yes", "Yes"]);
   await expect(answer(page, SEARCH)).toHaveText("Yes");
   await open(page, "storage=conditional");
+  await expect(limits(page).last()).toBeHidden();
   await page.locator("#answers").scrollIntoViewIfNeeded();
   await expect(limits(page).last()).toHaveText("No", { timeout: 20_000 });
   await expect(answer(page, SEARCH)).toHaveText("No", { timeout: 20_000 });

@@ -194,3 +194,10 @@ fn a_freeze_that_loses_data_only_with_bad_timing_is_said_to_lose_data() {
 fn the_shortest_lease_is_not_longer_than_a_lease_of_the_reader_that_fits() {
     assert_eq!(report("service=redis&lease=8.7").lease.length, Ok(millis(8_700)));
 }
+
+#[test]
+fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
+    let partition = report("storage=fencing&work=20&scenario=partition&pause=3");
+    assert!(partition.is_worse_for_run && !report("").is_worse_for_run);
+    assert_eq!(partition.summary().0, "If nothing fails, you keep the lock.");
+}

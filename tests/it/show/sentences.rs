@@ -20,12 +20,12 @@ fn repeated_tries_are_told_in_one_line_even_if_the_service_said_yes() {
     for (query, told) in [
         (
             "service=redis&latency=5000&lease=0.5",
-            "A gets the lock, but its lease is over before A hears of it. A gives it back. That \
+            "A had got the lock when it asked, but hears of it only after its lease. A gives it back. That \
              happens 58 times.",
         ),
         (
             "service=redlock&latency=300&lease=0.5",
-            "A gets the lock, but its lease is over before A hears of it. A gives it back. That \
+            "A had got the lock when it asked, but hears of it only after its lease. A gives it back. That \
              happens 343 times.",
         ),
         ("service=redis", "B does not get the lock: it is taken. That happens 18 times."),

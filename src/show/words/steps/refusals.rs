@@ -88,7 +88,7 @@ impl StepWriter<'_> {
                  the answer was lost."
             ),
             Why::TooLate => format!(
-                "{me} gets the lock, but its lease is over before {me} hears of it. {me} gives it back."
+                "{me} had got the lock when it asked, but hears of it only after its lease. {me} gives it back."
             ),
             Why::Minority { won, answered } if answered < servers => format!(
                 "{answered} of {servers} servers answer {me}, and it gets {won} of them. That is no \
