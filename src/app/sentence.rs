@@ -38,8 +38,7 @@ fn Short(page: Page) -> impl IntoView {
             <span class="w" hidden=move || !has_length()>
                 " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
-            {move || besides_work(&page.query.get().params)}
-            "."
+            {move || besides_work(&page.query.get().params) + "."}
         </p>
     }
 }
