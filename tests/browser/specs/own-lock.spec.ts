@@ -48,7 +48,7 @@ test("the lease that fits follows from the reader's numbers, and using it change
 });
 
 test("an answer opens the run at that limit, and the focus follows", async ({ page }) => {
-  await open(page, "work=40&pause=12&lease=10&ask=lease");
+  await open(page, "lease=10&pause=12&work=40&ask=lease");
   await page.getByRole("link", { name: "6.6 s" }).click();
   await expect(page.locator("#witness")).toContainText("Nothing is lost.");
   await expect(page).toHaveURL(/\?lease=10&pause=12&work=40&ask=lease$/);
