@@ -3,6 +3,8 @@
 //!
 //! Causes are not guessed from the events. They are found by running again without them.
 
+use std::cell::RefCell;
+
 use crate::link::faults::print_fault;
 use crate::link::{Key, Query, schema};
 use crate::sim::{ClientId, EventKind, Fact, Fault, Outcome, OutcomeClass, Setup, SpanKind, Trace};
@@ -38,6 +40,8 @@ pub struct Finding {
 pub enum Harm {
     /// A write replaced data that its sender had not read. The victims wrote that data.
     LostUpdate,
+    /// The victims sent an e-mail that had been sent already.
+    Duplicate,
     /// The victims had valid leases at the same time.
     LeaseOverlap,
     /// The victims wrote without the lock, and no check stood in the way. It is reported only if no
@@ -45,11 +49,22 @@ pub enum Harm {
     LateWrite,
     /// The victims never got the lock, or nobody saved anything.
     NoProgress,
+    /// A period had no job. It has no victims, and is reported only if the job runs again.
+    MissedJob,
+    /// The victims gave up leading while the lock was still theirs.
+    Stepdown,
 }
 
 impl Harm {
-    const ALL: [Harm; 4] =
-        [Harm::LostUpdate, Harm::LeaseOverlap, Harm::LateWrite, Harm::NoProgress];
+    const ALL: [Harm; 7] = [
+        Harm::LostUpdate,
+        Harm::Duplicate,
+        Harm::LeaseOverlap,
+        Harm::LateWrite,
+        Harm::NoProgress,
+        Harm::MissedJob,
+        Harm::Stepdown,
+    ];
 
     /// Whether it happened in a run.
     pub fn is_in(self, outcome: &Outcome) -> bool {
@@ -58,6 +73,9 @@ impl Harm {
             Harm::LeaseOverlap => !outcome.lease_overlap.is_zero(),
             Harm::LateWrite => outcome.late_accepted > 0 && !outcome.is_guarded,
             Harm::NoProgress => outcome.is_stuck(),
+            Harm::Duplicate => outcome.duplicates > 0,
+            Harm::MissedJob => outcome.missed > 0,
+            Harm::Stepdown => outcome.stepdowns > 0,
         }
     }
 
@@ -65,7 +83,10 @@ impl Harm {
         let mut victims = match self {
             Harm::LostUpdate => overwritten(trace),
             Harm::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
-            Harm::LateWrite => late_writers(trace),
+            Harm::LateWrite => involved(trace, Fact::LateAccepted),
+            Harm::Duplicate => involved(trace, Fact::Duplicates),
+            Harm::Stepdown => involved(trace, Fact::Stepdowns),
+            Harm::MissedJob => Vec::new(),
             Harm::NoProgress => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
         };
         victims.sort_unstable();
@@ -102,18 +123,40 @@ impl Cause {
 pub fn diagnose(trace: &Trace) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Harm| {
-        harm.is_in(&trace.outcome) && (*harm != Harm::LateWrite || class != OutcomeClass::Corrupted)
+        harm.is_in(&trace.outcome)
+            && (*harm != Harm::LateWrite || class > OutcomeClass::Duplicated)
+            && (*harm != Harm::MissedJob || !trace.outcome.is_stuck())
     };
+    let reruns = Reruns { setup: &trace.setup, known: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Harm::ALL.into_iter().filter(is_reported) {
-        let causes = causes(trace, harm, &findings);
+        let causes = causes(trace, harm, &findings, &reruns);
         let mut conditions = suspects(&trace.setup);
-        conditions.retain(|it| {
-            !causes.contains(it) && !harm.is_in(&Outcome::of(without(&trace.setup, &[*it])))
-        });
+        conditions.retain(|it| !causes.contains(it) && !harm.is_in(&reruns.without(&[*it])));
         findings.push(Finding { harm, victims: harm.victims(trace), causes, conditions });
     }
     Diagnosis { class, findings }
+}
+
+/// Runs a setup without some causes. Every harm asks about each single suspect, so those runs are
+/// made once.
+struct Reruns<'a> {
+    setup: &'a Setup,
+    known: RefCell<Vec<(Cause, Outcome)>>,
+}
+
+impl Reruns<'_> {
+    fn without(&self, causes: &[Cause]) -> Outcome {
+        let mut known = self.known.borrow_mut();
+        if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
+            return outcome.clone();
+        }
+        let outcome = Outcome::of(without(self.setup, causes));
+        if let [cause] = causes {
+            known.push((*cause, outcome.clone()));
+        }
+        outcome
+    }
 }
 
 impl Diagnosis {
@@ -152,8 +195,8 @@ pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
 pub fn suspects(setup: &Setup) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
-    let fixed = [&SERVICE, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
-    let bugs = [&RELEASE, &EXTEND, &RECHECK];
+    let fixed = [&SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
+    let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK];
     let likely = [&JOB, &WORK, &RENEW, &LATENCY, &LEASE];
     let query = Query::from(setup.as_custom());
     let others = KEYS
@@ -170,9 +213,9 @@ pub fn suspects(setup: &Setup) -> Vec<Cause> {
         .collect()
 }
 
-fn causes(trace: &Trace, harm: Harm, worse: &[Finding]) -> Vec<Cause> {
+fn causes(trace: &Trace, harm: Harm, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
     let known = all_causes(worse);
-    let run = |causes: &[Cause]| Outcome::of(without(&trace.setup, causes));
+    let run = |causes: &[Cause]| reruns.without(causes);
     // One fault can mask another. So the causes have to work together with the known ones too.
     let cures = |causes: &[Cause]| {
         !harm.is_in(&run(causes))
@@ -230,7 +273,11 @@ fn overwritten(trace: &Trace) -> Vec<ClientId> {
     for event in &trace.events {
         if let EventKind::WriteAccepted { write, version } = event.kind {
             victims.extend(
-                saved.iter().filter(|(_, unread)| *unread > write.base).map(|(client, _)| *client),
+                saved
+                    .iter()
+                    .rev()
+                    .take_while(|(_, unread)| *unread > write.base)
+                    .map(|(client, _)| *client),
             );
             saved.push((write.client, version));
         }
@@ -245,11 +292,12 @@ fn first_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
     Some([pair[0].client, pair[1].client])
 }
 
-fn late_writers(trace: &Trace) -> Vec<ClientId> {
-    let proofs = trace.proofs().into_iter().filter(|proof| proof.fact == Fact::LateAccepted);
+/// The clients whose writes or other events prove a fact.
+fn involved(trace: &Trace, fact: Fact) -> Vec<ClientId> {
+    let proofs = trace.proofs().into_iter().filter(|proof| proof.fact == fact);
     let writer = |event: usize| match trace.events[event].kind {
         EventKind::WriteAccepted { write, .. } => Some(write.client),
-        _ => None,
+        _ => trace.events[event].client(),
     };
     proofs.flat_map(|proof| proof.events).filter_map(writer).collect()
 }

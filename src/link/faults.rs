@@ -11,15 +11,17 @@ use crate::sim::{
     Anchor, ClientId, Direction, Fault, FaultKind, FaultList, Params, Route, ServerId, Start, Time,
 };
 
-use super::value::parse_seconds;
+use super::value::{parse_seconds, print_seconds};
 
 /// What is allowed, in words that follow "it takes".
 pub const ALLOWED: &str = "pause:A:work~0.25:8, crash:A:2, delay:A-storage:write:8, \
                            lose:service-A:0, cut:A-service:2:7, jump:redis2:1.5:10, back:A:1:6, \
-                           crash:redis3:4:2, failover:service:1 or split:A:1:10, up to 16 of them with commas between";
+                           crash:redis3:4:2, failover:service:1, split:A:1:10, outage:service:7:14, hang:A:1, stop:A:6 or \
+    revoke:A:3, up to 16 of them with commas between";
 
 /// The words for the kinds of faults.
-const KINDS: &[&str] = &[PAUSE, CRASH, DELAY, LOSE, CUT, JUMP, BACK, FAILOVER, SPLIT];
+const KINDS: &[&str] =
+    &[PAUSE, CRASH, DELAY, LOSE, CUT, JUMP, BACK, FAILOVER, SPLIT, OUTAGE, HANG, STOP, REVOKE];
 const PAUSE: &str = "pause";
 const CRASH: &str = "crash";
 const DELAY: &str = "delay";
@@ -29,6 +31,10 @@ const JUMP: &str = "jump";
 const BACK: &str = "back";
 const FAILOVER: &str = "failover";
 const SPLIT: &str = "split";
+const OUTAGE: &str = "outage";
+const HANG: &str = "hang";
+const STOP: &str = "stop";
+const REVOKE: &str = "revoke";
 
 /// How many letters of a word are enough to tell it from the others.
 const ENOUGH: usize = 2;
@@ -108,10 +114,14 @@ fn parse_fault(entry: &str) -> Option<Fault> {
             FaultKind::SetClock { client, to: Direction::Back, by: length? }
         }
         (SPLIT, Some(client), "") => FaultKind::Split { client, length },
+        (OUTAGE, None, "") if here == SERVICE => FaultKind::Outage { length: length? },
+        (HANG, Some(client), "") => FaultKind::Hang { client, length },
+        (STOP, Some(client), "") if length.is_none() => FaultKind::Stop { client },
+        (REVOKE, Some(client), "") if length.is_none() => FaultKind::Revoke { client },
         (FAILOVER, None, "") if here == SERVICE && length.is_none() => FaultKind::Failover,
         _ => return None,
     };
-    Some(Fault { start: parse_start(start, whose(&kind))?, kind })
+    Some(Fault { start: parse_start(start, kind.client().unwrap_or(ClientId::A))?, kind })
 }
 
 /// The way of a message from one end to the other, and its client.
@@ -137,19 +147,6 @@ fn parse_start(text: &str, client: ClientId) -> Option<Start> {
 /// The word that begins with a text, if the text is long enough.
 fn full(text: &str, words: &[&'static str]) -> Option<&'static str> {
     words.iter().copied().find(|word| text.len() >= ENOUGH && word.starts_with(text))
-}
-
-/// Whose job the start of a fault is tied to.
-fn whose(kind: &FaultKind) -> ClientId {
-    match *kind {
-        FaultKind::Pause { client, .. }
-        | FaultKind::Crash { client }
-        | FaultKind::Delay { client, .. }
-        | FaultKind::Partition { client, .. }
-        | FaultKind::SetClock { client, .. }
-        | FaultKind::Split { client, .. } => client,
-        FaultKind::Jump { .. } | FaultKind::ServerCrash { .. } | FaultKind::Failover => ClientId::A,
-    }
 }
 
 fn client(text: &str) -> Option<ClientId> {
@@ -213,17 +210,21 @@ fn write(fault: &Fault, letters: usize) -> String {
         FaultKind::SetClock { client, to: Direction::Back, by } => {
             (BACK, client.to_string(), Some(by))
         }
+        FaultKind::Outage { length } => (OUTAGE, cut(SERVICE).into(), Some(length)),
+        FaultKind::Hang { client, length } => (HANG, client.to_string(), length),
+        FaultKind::Stop { client } => (STOP, client.to_string(), None),
+        FaultKind::Revoke { client } => (REVOKE, client.to_string(), None),
         FaultKind::Failover => (FAILOVER, cut(SERVICE).into(), None),
         FaultKind::Split { client, length } => (SPLIT, client.to_string(), length),
     };
     let start = match fault.start {
-        Start::At(at) => at.to_string(),
+        Start::At(at) => print_seconds(at.since(Time::ZERO)),
         Start::After { anchor, offset, .. } if offset.is_zero() => cut(anchor.word()).into(),
         Start::After { anchor, offset, .. } => {
-            [cut(anchor.word()), "~", &offset.to_string()].concat()
+            [cut(anchor.word()), "~", &print_seconds(offset)].concat()
         }
     };
-    let length = length.map(|length| [":", &length.to_string()].concat()).unwrap_or_default();
+    let length = length.map(|length| [":", &print_seconds(length)].concat()).unwrap_or_default();
     [cut(word), ":", &place, ":", &start, &length].concat()
 }
 
@@ -241,7 +242,8 @@ mod tests {
         let (list, wrong) = parse(text);
         assert!(wrong.is_empty(), "{wrong:?}");
         assert_eq!(print(&list), text);
-        let text = "back:A:work~1:2.5,split:A:1:10,split:B:acquired";
+        let text = "back:A:work~1:2.5,split:A:1:10,split:B:acquired,outage:service:2h:10m,hang:A:1,\
+                    hang:B:work:3,stop:A:6,revoke:A:3";
         let (list, wrong) = parse(text);
         assert!(wrong.is_empty(), "{wrong:?}");
         assert_eq!(print(&list), text);
@@ -299,8 +301,12 @@ mod tests {
 
     #[test]
     fn what_is_out_of_range_or_one_too_many_is_wrong() {
-        for text in ["pause:A:1:601", "pause:A:601:1", "pause:A:work~601:1", "jump:redis1:0:864001"]
-        {
+        for text in [
+            "pause:A:1:172801",
+            "pause:A:172801:1",
+            "pause:A:work~172801:1",
+            "jump:redis1:0:864001",
+        ] {
             assert_eq!(parse(text).1.len(), 1, "{text}");
         }
         let many = vec!["crash:A:1"; 18].join(",");

@@ -19,7 +19,7 @@ pub use notice::Notice;
 pub use other::Chain;
 pub use quiz::{Quiz, Subject};
 pub use schema::{KEYS, Key};
-pub use value::{Kind, Value};
+pub use value::{Kind, Value, parse_seconds, print_seconds};
 
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Params, Policy, Setup};
@@ -157,8 +157,10 @@ impl Query {
 
     /// The run that the query stands for. If the service lacks what the storage should check, the
     /// storage checks nothing. Faults that need a client or a server outside this run are left out.
+    /// Settings that conflict with the others have their defaults.
     pub fn setup(&self) -> Setup {
         let mut params = self.params.with_possible_faults();
+        params.resolve_conflicts();
         if !params.allows(params.storage) {
             params.storage = Policy::Any;
         }
@@ -239,7 +241,12 @@ mod tests {
         assert_eq!(query.params.service, ServiceKind::ZooKeeper);
         assert_eq!(query.params.lease, Params::default().lease);
         let said = notices("service=zookeeper&lease=1e9");
-        assert_eq!(said, ["lease=1e9 is not possible: it takes 0.5 to 120 seconds. 5 is used."]);
+        assert_eq!(
+            said,
+            [
+                "lease=1e9 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h. 5 is used."
+            ]
+        );
         let said = notices("service=paxos");
         assert_eq!(
             said,

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::faults::ALLOWED;
 use super::schema::COMPARE;
-use crate::sim::{Policy, ServiceKind};
+use crate::sim::{Conflict, Policy, ServiceKind};
 
 /// How many characters of a wrong key or value a notice repeats.
 const SHOWN: usize = 40;
@@ -54,6 +54,15 @@ pub enum Notice {
         /// The service.
         service: ServiceKind,
     },
+    /// A setting makes no sense with the others.
+    Senseless {
+        /// Which, and why.
+        conflict: Conflict,
+        /// Its value.
+        value: String,
+        /// What is used instead.
+        used: String,
+    },
     /// A mistake in the settings of the second run, in `compare`.
     InCompare(Box<Notice>),
     /// How many more mistakes there are.
@@ -102,12 +111,32 @@ impl Notice {
             Notice::Unavailable { storage, service } => {
                 let lacks = match storage {
                     Policy::Value => "whose clients have no lock value",
-                    Policy::Any | Policy::Fencing | Policy::Conditional => {
+                    Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
                         "which hands out no fencing token"
                     }
                 };
                 let (storage, service) = (storage.word(), service.word());
                 format!("storage={storage} is not possible with service={service}, {lacks}.")
+            }
+            Notice::Senseless { conflict, value, .. } => {
+                let why = match conflict {
+                    Conflict::Lease => "every lock of this service expires. It needs service=redis",
+                    Conflict::Storage if value == Policy::Idempotent.word() => {
+                        "only a scheduled job has an idempotency key. It needs workload=cron"
+                    }
+                    Conflict::Storage => {
+                        "a scheduled job reads nothing. It takes any, fencing or idempotent"
+                    }
+                    Conflict::Every => "only a scheduled job has a period. It needs workload=cron",
+                    Conflict::Hold | Conflict::Unlock => {
+                        "a leader keeps its lock. It needs workload=update or cron"
+                    }
+                    Conflict::Renew => "a leader always renews. It takes auto or on",
+                    Conflict::Interval | Conflict::Deadline => {
+                        "no holder renews. It needs a lease and renew=on"
+                    }
+                };
+                format!("{}={value} is not possible here: {why}.", conflict.word())
             }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.mistake()),
             Notice::Others(1) => "One more part of the link was not taken as it is.".into(),
@@ -126,7 +155,9 @@ impl Notice {
             Notice::Unknown { .. } | Notice::BadFault { .. } | Notice::Absent { .. } => {
                 Some("It is left out.".into())
             }
-            Notice::Bad { used, .. } => (!used.is_empty()).then(|| format!("{used} is used.")),
+            Notice::Bad { used, .. } | Notice::Senseless { used, .. } => {
+                (!used.is_empty()).then(|| format!("{used} is used."))
+            }
             Notice::Repeated { .. } => Some("The last one counts.".into()),
             Notice::StorageWins => Some("storage counts.".into()),
             Notice::Unavailable { .. } => Some("The storage accepts every write.".into()),

@@ -1,6 +1,6 @@
 //! Reads a link key by key and collects its mistakes.
 
-use super::{Controls, Key, Kind, Notice, Query, Value, faults};
+use super::{Controls, KEYS, Key, Kind, Notice, Query, Value, faults};
 use crate::sim::Scenario;
 
 /// A query that is being read.
@@ -71,6 +71,19 @@ impl Reader {
             let absent = absent.map(|fault| Notice::Absent { entry: faults::print_fault(fault) });
             self.notices.extend(absent);
         }
+        let mut resolved = Query::from(*params);
+        for conflict in resolved.params.resolve_conflicts() {
+            // The second run of a comparison may inherit a setting that it has no use for.
+            if let Some(key) = KEYS
+                .iter()
+                .find(|key| key.name == conflict.word() && self.given.contains(&key.name))
+            {
+                let [value, used] =
+                    [&self.query, &resolved].map(|it| key.kind.print((key.get)(it)));
+                self.notices.push(Notice::Senseless { conflict, value, used });
+            }
+        }
+        let params = &resolved.params;
         if !params.allows(params.storage) {
             let (storage, service) = (params.storage, params.service);
             self.notices.push(Notice::Unavailable { storage, service });

@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use super::value::{Kind, Value};
 use super::{Query, ThemeChoice};
 use crate::sim::{
-    ClockSetting, Duration, Failover, JobOfA, LeaseClock, Params, Policy, Ppm, ReleaseMode,
-    RenewMode, Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption, TokenSource,
-    limits,
+    ClockSetting, Duration, Failover, FaultKind, JobOfA, LeaseClock, Params, Policy, Ppm,
+    ReleaseMode, RenewMode, Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption,
+    Shutdown, TokenSource, Unlock, Workload, limits,
 };
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
@@ -53,9 +53,9 @@ impl Key {
     }
 
     /// Whether the page has a control for it. `job` and `starts` have none. Links set them, and
-    /// changes to the faults set `job`.
+    /// changes to the faults set `job`. The list of scenarios sets `workload`.
     pub fn has_control(&self) -> bool {
-        self.is_of_run() && ![JOB.name, STARTS.name].contains(&self.name)
+        self.is_of_run() && ![JOB.name, STARTS.name, WORKLOAD.name].contains(&self.name)
     }
 }
 
@@ -63,7 +63,7 @@ const CLIENT_COUNTS: RangeInclusive<u32> =
     *limits::CLIENTS.start() as u32..=*limits::CLIENTS.end() as u32;
 
 /// The latest moment that a cursor can stand at.
-const LATEST: Duration = Duration::from_secs(3_600);
+const LATEST: Duration = Duration::from_secs(1_000 * 3_600);
 
 /// The words for the numbers of servers that Redlock can have.
 pub(crate) const SERVER_COUNTS: &[&str] = &["3", "5", "7"];
@@ -104,28 +104,45 @@ macro_rules! keys {
 keys! {
     SERVICE "service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
+    WORKLOAD "workload": Kind::Choice(Workload::WORDS),
+        "What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing.",
+        always, params.workload, word(Workload::word), from_word(Workload::from_word);
     SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
         always, params.scenario, word(Scenario::word), from_word(Scenario::from_word);
     STORAGE "storage": Kind::Choice(Policy::WORDS),
-        "What the storage checks before it saves: nothing, fencing tokens, versions, or lock values.",
+        "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, or the idempotency key of a scheduled job.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
     MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
-        |params| params.storage == Policy::Fencing, params.fence_reads, Value::Switch, Value::switch;
-    LEASE "lease": Kind::Seconds(limits::LEASE), "How long a lease lasts, in seconds.",
-        always, params.lease, Value::Length, Value::length;
+        |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
+    LEASE "lease": Kind::SecondsOr(limits::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires.",
+        always, params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
+        |value: Value| value.length().or(Some(Duration::FOREVER));
     PAUSE "pause": Kind::Seconds(limits::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
     RENEW "renew": Kind::Choice(Renewal::WORDS),
-        "Whether clients renew their lease while they work, each time a third of it is over. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
-        always, params.renew, word(Renewal::word), from_word(Renewal::from_word);
+        "Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
+        |params| releases(params) && params.lease.finite().is_some(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
     CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
     OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
         always, params.abort_on_lease_loss, Value::Switch, Value::switch;
-    AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write.",
-        always, params.retry_job, Value::Switch, Value::switch;
-    WORK "work": Kind::Seconds(limits::WORK), "How long clients work between reading and writing, in seconds.",
+    AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
+        |params| !is_scheduled(params), params.retry_job, Value::Switch, Value::switch;
+    WORK "work": Kind::Seconds(limits::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
         always, params.work, Value::Length, Value::length;
+    EVERY "every": Kind::Seconds(limits::EVERY), "How often a scheduled job is due, in seconds.",
+        is_scheduled, params.every, Value::Length, Value::length;
+    HOLD "hold": Kind::Seconds(limits::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
+        releases, params.hold, Value::Length, Value::length;
+    INTERVAL "interval": Kind::SecondsOr(limits::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease.",
+        Params::has_renewals, params.interval, length_or_auto, |value: Value| Some(value.length());
+    DEADLINE "deadline": Kind::SecondsOr(limits::RENEWAL, AUTO),
+        "How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does.",
+        Params::has_renewals, params.deadline, length_or_auto, |value: Value| Some(value.length());
+    UNLOCK "unlock": Kind::Choice(Unlock::WORDS), "Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction.",
+        releases, params.unlock, word(Unlock::word), from_word(Unlock::from_word);
+    SHUTDOWN "shutdown": Kind::Choice(Shutdown::WORDS), "Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does.",
+        has_stop, params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
     CLIENTS "clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
         always, params.clients, number, small_number;
     LATENCY "latency": Kind::Millis(limits::LATENCY), "How long a message takes, in milliseconds.",
@@ -192,6 +209,28 @@ keys! {
         always, view.ask, Value::Ask, Value::ask;
 }
 
+const NO_EXPIRY: &str = "none";
+const AUTO: &str = "auto";
+
+fn length_or_auto(length: Option<Duration>) -> Value {
+    length.map_or(Value::Word(AUTO), Value::Length)
+}
+
+fn is_scheduled(params: &Params) -> bool {
+    params.workload == Workload::Cron
+}
+
+/// Whether clients release the lock after their write.
+fn releases(params: &Params) -> bool {
+    params.workload != Workload::Leader
+}
+
+/// Whether a client is shut down.
+fn has_stop(params: &Params) -> bool {
+    let is_listed = params.faults.iter().any(|fault| matches!(fault.kind, FaultKind::Stop { .. }));
+    params.scenario == Scenario::Stop || params.scenario == Scenario::Custom && is_listed
+}
+
 /// Whether a clock can be set in this run, or in a run that a search tries.
 fn sets_clocks(params: &Params) -> bool {
     params.profile().lease_clock == LeaseClock::Wall
@@ -215,7 +254,12 @@ fn has_restart(params: &Params) -> bool {
         | Scenario::Delay
         | Scenario::Crash
         | Scenario::Partition
-        | Scenario::ClockJump => false,
+        | Scenario::ClockJump
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late => false,
     }
 }
 
@@ -225,8 +269,16 @@ fn has_length(params: &Params) -> bool {
         | Scenario::CheckPause
         | Scenario::Overrun
         | Scenario::Delay
-        | Scenario::Partition => true,
-        Scenario::Normal | Scenario::Crash | Scenario::ClockJump | Scenario::Failover => false,
+        | Scenario::Partition
+        | Scenario::Outage
+        | Scenario::Late => true,
+        Scenario::Normal
+        | Scenario::Crash
+        | Scenario::ClockJump
+        | Scenario::Failover
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke => false,
         Scenario::Custom => params.is_pause_work(),
     }
 }
@@ -263,6 +315,7 @@ pub fn rows() -> Vec<[String; 4]> {
     let row = |key: &&Key| {
         let values = match &key.kind {
             Kind::Choice(words) => code(&words.join("`, `")),
+            Kind::SecondsOr(_, word) => format!("{}, `{word}`", key.kind.range()),
             Kind::Switch => "`on`, `off`".into(),
             Kind::Faults | Kind::Starts => "see below".into(),
             Kind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),

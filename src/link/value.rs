@@ -85,8 +85,10 @@ impl Value {
 pub enum Kind {
     /// One of several words.
     Choice(&'static [&'static str]),
-    /// A length of time, written in seconds.
+    /// A length of time, written in seconds or with a unit.
     Seconds(RangeInclusive<Duration>),
+    /// The same, or this word.
+    SecondsOr(RangeInclusive<Duration>, &'static str),
     /// A length of time, written in milliseconds.
     Millis(RangeInclusive<Duration>),
     /// A whole number.
@@ -132,8 +134,14 @@ impl Kind {
             Kind::Choice(words) => {
                 words.iter().find(|word| **word == text).map(|word| Value::Word(word))
             }
-            Kind::Seconds(range) => parse_length(text, MICROS_PER_SECOND, range),
-            Kind::Millis(range) => parse_length(text, MICROS_PER_MILLI, range),
+            Kind::SecondsOr(_, word) if text == *word => Some(Value::Word(word)),
+            Kind::Seconds(range) | Kind::SecondsOr(range, _) => {
+                parse_seconds(text).filter(|it| range.contains(it)).map(Value::Length)
+            }
+            Kind::Millis(range) => parse_decimal(text, MICROS_PER_MILLI)
+                .map(Duration::from_micros)
+                .filter(|it| range.contains(it))
+                .map(Value::Length),
             Kind::Integer(range) => {
                 let number = text.parse().ok().filter(|number| range.contains(number));
                 number.map(Value::Number)
@@ -158,7 +166,7 @@ impl Kind {
     pub fn print(&self, value: Value) -> String {
         match (self, value) {
             (Kind::Millis(_), Value::Length(length)) => print_millis(length),
-            (_, Value::Length(length)) => length.to_string(),
+            (_, Value::Length(length)) => print_seconds(length),
             (_, Value::Word(word)) => word.into(),
             (_, Value::Number(number)) => number.to_string(),
             (_, Value::Switch(on)) => if on { "on" } else { "off" }.into(),
@@ -167,6 +175,16 @@ impl Kind {
             (_, Value::Controls(controls)) => controls.print(),
             (_, Value::Quiz(quiz)) => print_quiz(quiz),
             (_, Value::Ask(ask)) => ask.map_or(NOTHING.into(), |ask| ask.text()),
+        }
+    }
+
+    /// The unit to show after a printed value, with a space. Empty if the value brings its own.
+    pub fn unit(&self, value: Value) -> &'static str {
+        let is_bare = self.print(value).ends_with(|last: char| last.is_ascii_digit());
+        match (self, value.length()) {
+            (Kind::Millis(_), _) => " ms",
+            (_, Some(_)) if is_bare => " s",
+            (_, Some(_) | None) => "",
         }
     }
 
@@ -181,7 +199,7 @@ impl Kind {
     /// The least and the greatest value, as a link writes them. `None` if the kind has no range.
     pub fn ends(&self) -> Option<(String, String)> {
         let ends = match self {
-            Kind::Seconds(range) | Kind::Millis(range) => {
+            Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
                 (Value::Length(*range.start()), Value::Length(*range.end()))
             }
             Kind::Integer(range) => (Value::Number(*range.start()), Value::Number(*range.end())),
@@ -196,7 +214,7 @@ impl Kind {
         Some((self.print(ends.0), self.print(ends.1)))
     }
 
-    /// The range in words, such as "0.5 to 120"; empty if the kind has none.
+    /// The range in words, such as "0.5 to 48h"; empty if the kind has none.
     pub fn range(&self) -> String {
         self.ends().map(|(least, most)| format!("{least} to {most}")).unwrap_or_default()
     }
@@ -208,12 +226,13 @@ impl Kind {
                 [most @ .., last] if !most.is_empty() => format!("{} or {last}", most.join(", ")),
                 _ => words.concat(),
             },
-            Kind::Seconds(_) => format!("{} seconds", self.range()),
+            Kind::Seconds(_) => format!("{}, in seconds or with ms, s, m or h", self.range()),
+Kind::SecondsOr(range, word) => format!("{word}, or {}", Kind::Seconds(range.clone()).allowed()),
             Kind::Millis(_) => format!("{} milliseconds", self.range()),
             Kind::Integer(_) => format!("a whole number from {}", self.range()),
             Kind::Switch => "on or off".into(),
             Kind::Faults => faults::ALLOWED.into(),
-            Kind::Starts => "up to five moments with commas between, from 0 to 300 seconds".into(),
+            Kind::Starts => "up to five moments with commas between, from 0 to 48h".into(),
             Kind::Controls => {
                 "none, or names of controls with commas between, such as service:locked,pause,player".into()
             }
@@ -247,7 +266,7 @@ fn print_starts(starts: &Starts) -> String {
     let usual = Starts::default();
     let differs = starts.iter().zip(usual.iter()).rposition(|(start, usual)| start != usual);
     let told = starts.iter().take(differs.map_or(0, |last| last + 1));
-    told.map(Duration::to_string).collect::<Vec<String>>().join(",")
+    told.copied().map(print_seconds).collect::<Vec<String>>().join(",")
 }
 
 /// The word for no question.
@@ -280,14 +299,28 @@ pub(super) fn parse_switch(text: &str) -> Option<bool> {
     }
 }
 
-/// Reads a length of time in seconds.
-pub(super) fn parse_seconds(text: &str) -> Option<Duration> {
-    parse_decimal(text, MICROS_PER_SECOND).map(Duration::from_micros)
+/// Reads a length of time: `90`, `500ms`, `90s`, `5m`, `2h`. The page's own `5 min` is read too.
+pub fn parse_seconds(text: &str) -> Option<Duration> {
+    let number = text.trim_end_matches(|last: char| last.is_ascii_alphabetic());
+    let (number, unit, factor) = match &text[number.len()..] {
+        "" => (number, MICROS_PER_SECOND, 1),
+        "ms" => (number.trim_end(), MICROS_PER_MILLI, 1),
+        "s" => (number.trim_end(), MICROS_PER_SECOND, 1),
+        "m" | "min" => (number.trim_end(), MICROS_PER_SECOND, 60),
+        "h" => (number.trim_end(), MICROS_PER_SECOND, 3_600),
+        _ => return None,
+    };
+    parse_decimal(number, unit)?.checked_mul(factor).map(Duration::from_micros)
 }
 
-fn parse_length(text: &str, unit: u64, range: &RangeInclusive<Duration>) -> Option<Value> {
-    let length = Duration::from_micros(parse_decimal(text, unit)?);
-    range.contains(&length).then_some(Value::Length(length))
+/// Writes a length in seconds. Whole minutes and hours above five minutes get their unit.
+pub fn print_seconds(length: Duration) -> String {
+    const MINUTE: u64 = 60 * MICROS_PER_SECOND;
+    match (length.as_micros() / MINUTE, length.as_micros() % MINUTE) {
+        (minutes @ 6.., 0) if minutes % 60 == 0 => format!("{}h", minutes / 60),
+        (minutes @ 6.., 0) => format!("{minutes}m"),
+        _ => length.to_string(),
+    }
 }
 
 /// Reads a decimal number and returns it times `unit`, which is a power of ten. Decimals beyond

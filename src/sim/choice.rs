@@ -66,6 +66,16 @@ choices! {
         ClockJump = "clock-jump",
         /// The lock service loses its leader or its primary.
         Failover = "failover",
+        /// The lock service answers nobody for a while.
+        Outage = "outage",
+        /// A's work hangs for ever, and its library goes on.
+        Hang = "hang",
+        /// A is shut down in good order.
+        Stop = "stop",
+        /// The lock is taken from A.
+        Revoke = "revoke",
+        /// B's timer fires later than A's.
+        Late = "late",
         /// The faults that the link lists.
         Custom = "custom",
     }
@@ -111,6 +121,8 @@ choices! {
         Conditional = "conditional",
         /// That nobody has left another lock value since the writer left its own.
         Value = "value",
+        /// That no message with the same idempotency key has arrived before.
+        Idempotent = "idempotent",
     }
 }
 
@@ -173,5 +185,41 @@ choices! {
         Prompt = "prompt",
         /// Not before every key that it may have forgotten is over.
         Delayed = "delayed",
+    }
+}
+
+choices! {
+    /// What clients do with the lock.
+    #[derive(Default)]
+    Workload {
+        /// Each waits for the lock, reads, works, writes once, and releases.
+        #[default]
+        Update = "update",
+        /// In every period, each tries the lock once. With it, it works and sends an e-mail.
+        Cron = "cron",
+        /// Each waits for the lock, keeps it, and does one update after another.
+        Leader = "leader",
+    }
+}
+
+choices! {
+    /// When a client releases the lock.
+    Unlock {
+        /// When its write is confirmed.
+        Confirmed = "confirmed",
+        /// When it has sent its write, as inside a transaction that commits later.
+        Early = "early",
+    }
+}
+
+choices! {
+    /// What becomes of the lock of a client that is shut down.
+    Shutdown {
+        /// What the usual library of the service does.
+        Auto = "auto",
+        /// The client releases it.
+        Release = "release",
+        /// It stays until its lease is over.
+        Keep = "keep",
     }
 }

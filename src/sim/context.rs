@@ -3,6 +3,7 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
+use super::choice::Workload;
 use super::event::{Event, EventKind, Observer};
 use super::event_queue::{EventQueue, Scheduled, Timer};
 use super::fault::{Anchor, Fault, Route, Start};
@@ -13,7 +14,7 @@ use super::random::Random;
 use super::setup::Setup;
 use super::time::{Duration, Time};
 
-/// How long a run goes on after its last fault and its last work, at the most.
+/// The shortest time for which a run can go on after its last fault and its last work.
 pub const AFTERMATH: Duration = Duration::from_secs(600);
 
 /// How long it takes a client to notice that its connection to the storage has broken.
@@ -26,6 +27,10 @@ pub struct Faults {
     scheduled: Vec<bool>,
     /// When the run ends at the latest.
     pub horizon: Time,
+    /// How long the run goes on after its last fault and its last work, at the most.
+    aftermath: Duration,
+    /// When a fault last began, struck or ended.
+    pub last: Option<Time>,
 }
 
 /// Hashes only which faults have been scheduled: the list itself does not change during a run.
@@ -37,9 +42,37 @@ impl Hash for Faults {
 
 impl Faults {
     /// The faults of a setup, none of them scheduled.
-    pub fn new(list: Vec<Fault>) -> Faults {
-        let scheduled = vec![false; list.len()];
-        Faults { list: list.into(), scheduled, horizon: Time::ZERO + AFTERMATH }
+    pub fn new(setup: &Setup) -> Faults {
+        let (list, params) = (setup.faults(), setup.params());
+        let cycle = match params.workload {
+            Workload::Update => Duration::ZERO,
+            Workload::Cron => params.every,
+            Workload::Leader => {
+                params.work.max(setup.job(ClientId::A).work)
+                    + params.interval.unwrap_or_default()
+                    + params.deadline.unwrap_or_default()
+            }
+        };
+        // Each client in turn may keep the others waiting for a whole lease.
+        let aftermath = AFTERMATH.max((params.finite_lease() + cycle) * ClientId::MOST as u64);
+        let horizon = (Time::ZERO + aftermath).max(setup.last_start() + aftermath / 2);
+        Faults {
+            scheduled: vec![false; list.len()],
+            list: list.into(),
+            horizon,
+            aftermath,
+            last: None,
+        }
+    }
+
+    /// Lets the run go on for long enough after `at`.
+    pub fn extend_horizon(&mut self, at: Time) {
+        self.horizon = self.horizon.max(at + self.aftermath);
+    }
+
+    /// Notes that a fault has an effect at `at`.
+    pub fn note(&mut self, at: Time) {
+        self.last = self.last.max(Some(at));
     }
 
     /// The fault at this place in the list.
@@ -60,7 +93,7 @@ impl Faults {
             }
             if let Some(at) = due(fault.start) {
                 self.scheduled[number] = true;
-                self.horizon = self.horizon.max(at + fault.kind.length() + AFTERMATH);
+                self.horizon = self.horizon.max(at + fault.kind.length() + self.aftermath);
                 event_queue.schedule(at, Scheduled::FaultBegins(number));
             }
         }
@@ -139,6 +172,9 @@ impl Context<'_> {
         else {
             return Some(Duration::ZERO);
         };
+        // The search can still move the arrival of a write, so that counts when it happens.
+        let late = by.filter(|_| route != Route::ToStorage).unwrap_or_default();
+        self.faults.note(self.now + late);
         if !is_told {
             let topic = envelope.message.topic();
             self.emit(Node::Client(client), EventKind::Delayed { route, topic, by });

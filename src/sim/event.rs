@@ -1,10 +1,14 @@
 //! What can happen in a run, as data. Sentences about it are made elsewhere.
 
+mod details;
+
 use serde::Serialize;
+
+pub use details::{Ended, GaveUp, Refusal, Skip, Topic, Write};
 
 use super::clock::Ppm;
 use super::fault::{Direction, Route};
-use super::node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
+use super::node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
 /// Something that happened.
@@ -115,6 +119,46 @@ pub enum EventKind {
     Releasing,
     /// A client has given back what it had, and begins again soon, since something went wrong.
     StartedOver,
+    /// A client goes on asking for a lock that cannot become free yet. These tries are left out.
+    KeepsAsking {
+        /// When its tries are simulated again.
+        until: Time,
+    },
+    /// The storage: a period of the scheduled job begins, and one e-mail is expected.
+    PeriodBegan {
+        /// Which.
+        period: Period,
+    },
+    /// A client's timer for the scheduled job fires, and a new attempt begins.
+    Due {
+        /// For which period.
+        period: Period,
+    },
+    /// A client leaves out the job of a period.
+    Skipped {
+        /// Which.
+        period: Period,
+        /// Why.
+        why: Skip,
+    },
+    /// A client is done with its work, and puts off the release for its minimum hold.
+    Lingers {
+        /// Until when.
+        until: Time,
+    },
+    /// A client's work stands still. Its library does not.
+    Hung,
+    /// Its work goes on.
+    Recovered,
+    /// A client is shut down in good order.
+    Stopped {
+        /// Whether it releases what it has.
+        releases: bool,
+    },
+    /// The service: it answers nobody, and forgets nothing.
+    OutageBegan,
+    /// The service: it answers again.
+    OutageEnded,
     /// A client is done.
     Finished,
     /// A server: a client stands in the queue.
@@ -279,6 +323,11 @@ pub enum EventKind {
 }
 
 impl EventKind {
+    /// Whether the client that acts leaves its last attempt behind.
+    pub fn begins_attempt(&self) -> bool {
+        matches!(self, EventKind::StartedOver | EventKind::Due { .. })
+    }
+
     /// Whether the client that acts stops believing that it holds the lock.
     pub(crate) fn ends_belief(&self) -> bool {
         matches!(
@@ -287,6 +336,8 @@ impl EventKind {
                 | EventKind::Checked { good: false }
                 | EventKind::GaveUp { .. }
                 | EventKind::Releasing
+                | EventKind::Lingers { .. }
+                | EventKind::Stopped { .. }
                 | EventKind::Crashed
         )
     }
@@ -301,99 +352,8 @@ impl EventKind {
 
     /// Whether the client that acts may not rely on the lock any longer.
     pub(crate) fn ends_promise(&self) -> bool {
-        matches!(self, EventKind::PromiseOver | EventKind::Releasing)
+        matches!(self, EventKind::PromiseOver | EventKind::Releasing | EventKind::Lingers { .. })
     }
-}
-
-/// A write as it arrives at the storage.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
-pub struct Write {
-    /// Whose.
-    pub client: ClientId,
-    /// The token that came with it.
-    pub token: Option<Token>,
-    /// The random value under which the client holds the lock.
-    pub value: Option<LockValue>,
-    /// The version of the value that the client had read.
-    pub base: Version,
-    /// When it was sent.
-    pub sent: Time,
-}
-
-/// Why a client does not hold the lock any more.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Ended {
-    /// It gave the lock back.
-    Released,
-    /// Its lease ran out.
-    Expired,
-    /// The service has forgotten it.
-    Forgotten,
-    /// Another client has deleted it along with its own.
-    Deleted {
-        /// Who.
-        by: ClientId,
-    },
-}
-
-/// Why the storage does not take a write.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Refusal {
-    /// Its token is lower than the highest that the storage has seen, or there is none.
-    Token {
-        /// The highest.
-        highest: Token,
-    },
-    /// Chubby says that its sequencer is not valid any more.
-    Sequencer,
-    /// It is based on another version than the one that is stored.
-    Version {
-        /// The stored one.
-        stored: Version,
-    },
-    /// Somebody has left another lock value at the storage.
-    Value {
-        /// That value.
-        stored: Option<LockValue>,
-    },
-}
-
-/// What a message is about. An answer is about the same as the question.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Topic {
-    /// A client's request for the lock.
-    Request,
-    /// The news that it has the lock, or a server's key.
-    Grant,
-    /// More time for its lease.
-    Renewal,
-    /// That it gives the lock back.
-    Release,
-    /// Something that a lock server says without having been asked, or that a lease is over.
-    News,
-    /// The stored value.
-    Read,
-    /// The client's write.
-    Write,
-}
-
-/// Why a client stops without having written, as far as it knows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum GaveUp {
-    /// It looked at its lease before the write and found it over.
-    LeaseOver,
-    /// It noticed during its work that its lease is over, or was told.
-    Obeyed,
-    /// It was told that it has lost touch with the service.
-    InDoubt,
-    /// Its session ended while it waited for the lock.
-    SessionEnded,
-    /// Its write, or the answer to it, is lost: it cannot tell whether its data is saved.
-    Unanswered,
 }
 
 /// Is told what happens in a run, as it happens.

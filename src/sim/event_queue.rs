@@ -4,8 +4,11 @@ use std::hash::{Hash, Hasher};
 
 use super::fault::FaultKind;
 use super::message::Envelope;
-use super::node::{ClientId, Node, ServerId};
+use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
+
+/// A long lease that is renewed often leaves many stale timers. Above this length they are removed.
+const CROWDED: usize = 256;
 
 /// Something that is going to happen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -18,17 +21,39 @@ pub enum Scheduled {
     Arrives(Envelope),
     /// A server looks whether the lease or key of a client is over.
     LeaseCheck(ServerId, ClientId),
+    /// The service looks whether its lock-delay is over.
+    LockDelayCheck,
+    /// A period of the scheduled job begins, unless the run has shown enough.
+    PeriodBegins(Period),
     /// A timer of a client fires.
     ClientTimer(ClientId, Timer),
 }
 
 impl Scheduled {
+    /// Whether it is about the end of a lease. Of equal ones, only the newest has an effect.
+    fn is_lease_timer(&self) -> bool {
+        matches!(
+            self,
+            Scheduled::LeaseCheck(..)
+                | Scheduled::ClientTimer(
+                    _,
+                    Timer::PromiseOver
+                        | Timer::LeaseOver
+                        | Timer::Doubt
+                        | Timer::GiveUp
+                        | Timer::Deadline
+                )
+        )
+    }
+
     /// Faults come first within a microsecond, then the nodes in their order.
     fn rank(&self) -> u64 {
         let node = match *self {
             Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => return 0,
             Scheduled::Arrives(envelope) => envelope.to,
             Scheduled::LeaseCheck(server, _) => Node::Server(server),
+            Scheduled::LockDelayCheck => Node::Server(ServerId::FIRST),
+            Scheduled::PeriodBegins(_) => Node::Storage,
             Scheduled::ClientTimer(client, _) => Node::Client(client),
         };
         match node {
@@ -64,6 +89,12 @@ pub enum Timer {
     Doubt,
     /// It may be time to assume that the session is lost.
     GiveUp,
+    /// A holder may have tried to renew for as long as its deadline allows.
+    Deadline,
+    /// The scheduled job of this period is due.
+    Due(Period),
+    /// The minimum hold is over.
+    HoldOver,
     /// A release that was not answered is to be repeated.
     RepeatRelease,
     /// The connection to the storage has broken before an answer came.
@@ -101,6 +132,12 @@ impl Hash for EventQueue {
 impl EventQueue {
     /// Plans a happening.
     pub fn schedule(&mut self, at: Time, what: Scheduled) {
+        if at == Time::NEVER {
+            return;
+        }
+        if self.entries.len() > CROWDED && what.is_lease_timer() {
+            self.cancel(|older| *older == what);
+        }
         self.made += 1;
         let place = what.rank() << u32::BITS | u64::from(self.made);
         self.insert(Entry { at, place, what });
@@ -109,6 +146,11 @@ impl EventQueue {
     /// Takes out what happens next, and when.
     pub fn next(&mut self) -> Option<(Time, Scheduled)> {
         self.entries.pop().map(|entry| (entry.at, entry.what))
+    }
+
+    /// All that is to happen, the earliest first.
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = (Time, &Scheduled)> {
+        self.entries.iter().rev().map(|entry| (entry.at, &entry.what))
     }
 
     /// When something happens next.

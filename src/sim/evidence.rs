@@ -2,7 +2,8 @@
 
 use super::choice::choices;
 use super::event::Observer as _;
-use super::outcome::{Judge, Outcome};
+use super::judge::Judge;
+use super::outcome::Outcome;
 use super::trace::Trace;
 
 choices! {
@@ -13,6 +14,8 @@ choices! {
         Overwritten = "overwritten",
         /// An accepted write was based on an older value than the stored one.
         LostUpdates = "lost_updates",
+        /// An e-mail was accepted beyond the first of its period.
+        Duplicates = "duplicates",
         /// A late write was accepted.
         LateAccepted = "late_accepted",
         /// A late write was refused.
@@ -25,6 +28,8 @@ choices! {
         BeliefOverlap = "overlap_us",
         /// The lock was held by a client that had died.
         HeldByDead = "dead_us",
+        /// A leader gave up while the lock was still its own.
+        Stepdowns = "stepdowns",
     }
 }
 
@@ -63,6 +68,8 @@ impl Trace {
             Fact::HeldByDead => !outcome.held_by_dead.is_zero(),
             Fact::Overwritten
             | Fact::LostUpdates
+            | Fact::Duplicates
+            | Fact::Stepdowns
             | Fact::LateAccepted
             | Fact::LateRejected
             | Fact::Conflicts => !proof.events.is_empty(),
@@ -74,17 +81,27 @@ impl Trace {
 /// For each fact a figure that changes with every event that proves it: how many writes there
 /// were, or whether something is so at present.
 fn figures(judge: &Judge) -> [u32; Fact::ALL.len()] {
-    let Outcome { overwritten, lost_updates, late_accepted, late_rejected, conflicts, .. } =
-        *judge.so_far();
+    let Outcome {
+        overwritten,
+        lost_updates,
+        late_accepted,
+        late_rejected,
+        conflicts,
+        duplicates,
+        stepdowns,
+        ..
+    } = *judge.so_far();
     let [overlap, double, held_by_dead] = judge.present_overlaps().map(u32::from);
     [
         overwritten,
         lost_updates,
+        duplicates,
         late_accepted,
         late_rejected,
         conflicts,
         double,
         overlap,
         held_by_dead,
+        stepdowns,
     ]
 }

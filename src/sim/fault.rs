@@ -3,8 +3,8 @@
 
 use serde::Serialize;
 
+use super::limits;
 use super::node::{ClientId, ServerId};
-use super::setup::limits;
 use super::time::{Duration, Time};
 
 /// One thing that goes wrong.
@@ -29,11 +29,15 @@ impl Fault {
                     limits::JUMP.contains(&by)
                 }
                 FaultKind::Pause { .. }
+                | FaultKind::Outage { .. }
                 | FaultKind::Crash { .. }
+                | FaultKind::Stop { .. }
+                | FaultKind::Revoke { .. }
                 | FaultKind::Delay { .. }
                 | FaultKind::Partition { .. }
                 | FaultKind::ServerCrash { .. }
                 | FaultKind::Failover
+                | FaultKind::Hang { .. }
                 | FaultKind::Split { .. } => limits::FAULT.contains(&self.kind.length()),
             }
     }
@@ -105,18 +109,64 @@ pub enum FaultKind {
         /// For how long; until the run ends, if it is not given.
         length: Option<Duration>,
     },
+    /// The lock service answers nobody, and forgets nothing. A service with a leader has lost its
+    /// quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
+    Outage {
+        /// For how long.
+        length: Duration,
+    },
+    /// A client's work stands still, and its library goes on renewing. A client that is not at work
+    /// hangs as soon as it is.
+    Hang {
+        /// Whose work.
+        client: ClientId,
+        /// For how long; for ever, if it is not given.
+        length: Option<Duration>,
+    },
+    /// A client is shut down in good order, and does not come back.
+    Stop {
+        /// Who.
+        client: ClientId,
+    },
+    /// A client's session is killed, or its key is deleted. Nobody tells it.
+    Revoke {
+        /// Whose.
+        client: ClientId,
+    },
 }
 
 impl FaultKind {
+    /// The client to which it happens. `None`: it happens to the lock service.
+    pub fn client(&self) -> Option<ClientId> {
+        match *self {
+            FaultKind::Pause { client, .. }
+            | FaultKind::Crash { client }
+            | FaultKind::Delay { client, .. }
+            | FaultKind::Partition { client, .. }
+            | FaultKind::SetClock { client, .. }
+            | FaultKind::Hang { client, .. }
+            | FaultKind::Split { client, .. }
+            | FaultKind::Stop { client }
+            | FaultKind::Revoke { client } => Some(client),
+            FaultKind::Jump { .. }
+            | FaultKind::ServerCrash { .. }
+            | FaultKind::Failover
+            | FaultKind::Outage { .. } => None,
+        }
+    }
+
     /// How long the fault lasts; zero for what happens in an instant or lasts to the end.
     pub fn length(&self) -> Duration {
         match *self {
-            FaultKind::Pause { length, .. } => length,
+            FaultKind::Pause { length, .. } | FaultKind::Outage { length } => length,
             FaultKind::Delay { by: length, .. }
             | FaultKind::Partition { length, .. }
             | FaultKind::ServerCrash { down: length, .. }
+            | FaultKind::Hang { length, .. }
             | FaultKind::Split { length, .. } => length.unwrap_or_default(),
             FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::Failover => Duration::ZERO,
@@ -128,12 +178,17 @@ impl FaultKind {
     pub fn has_variable_length(&self) -> bool {
         match self {
             FaultKind::Pause { .. }
+            | FaultKind::Outage { .. }
             | FaultKind::Delay { by: Some(_), .. }
             | FaultKind::Partition { length: Some(_), .. }
+            | FaultKind::Hang { length: Some(_), .. }
             | FaultKind::Split { length: Some(_), .. } => true,
             FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Delay { by: None, .. }
             | FaultKind::Partition { length: None, .. }
+            | FaultKind::Hang { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -147,6 +202,10 @@ impl FaultKind {
     pub fn lasting(self, length: Duration) -> FaultKind {
         match self {
             FaultKind::Pause { client, .. } => FaultKind::Pause { client, length },
+            FaultKind::Outage { .. } => FaultKind::Outage { length },
+            FaultKind::Hang { client, length: Some(_) } => {
+                FaultKind::Hang { client, length: Some(length) }
+            }
             FaultKind::Delay { client, route, by: Some(_) } => {
                 FaultKind::Delay { client, route, by: Some(length) }
             }
@@ -157,8 +216,11 @@ impl FaultKind {
                 FaultKind::Split { client, length: Some(length) }
             }
             FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Delay { by: None, .. }
             | FaultKind::Partition { length: None, .. }
+            | FaultKind::Hang { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }

@@ -8,11 +8,15 @@ mod boundary;
 pub(crate) mod choice;
 mod client;
 mod clock;
+mod conflict;
 mod context;
 mod event;
 mod event_queue;
 mod evidence;
 mod fault;
+mod judge;
+pub mod limits;
+mod liveness;
 mod message;
 mod network;
 mod node;
@@ -30,18 +34,20 @@ mod world;
 pub use boundary::{Boundaries, Boundary};
 pub use choice::{
     ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
-    SequencerCheck, ServiceKind, TokenSource,
+    SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 pub use clock::Ppm;
-pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Topic, Write};
+pub use conflict::Conflict;
+pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};
 pub use evidence::{Fact, Proof};
 pub use fault::{Anchor, Direction, Fault, FaultKind, FaultList, Route, Start};
-pub use node::{Attempt, ClientId, LockValue, Node, ServerId, Token, Version};
-pub use outcome::{Guarantee, Judge, Outcome, OutcomeClass, RunEnd};
+pub use judge::Judge;
+pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
+pub use outcome::{Ending, Guarantee, Outcome, OutcomeClass, RunEnd};
 pub(crate) use random::SLOWEST_SEED;
 pub use scenario::Job;
 pub use service::{Failover, LeaseClock, Profile, Protocol, ServiceOption};
-pub use setup::{Params, Setup, SetupError, limits};
+pub use setup::{Params, Setup, SetupError};
 pub use starts::Starts;
 pub use time::{Duration, Time};
 pub use trace::{Span, SpanKind, Trace};

@@ -119,6 +119,11 @@ impl Network {
         }) else {
             return false;
         };
+        self.is_cut(client, server)
+    }
+
+    /// Whether a client and a server cannot talk.
+    pub fn is_cut(&self, client: ClientId, server: ServerId) -> bool {
         self.partitions
             .iter()
             .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))

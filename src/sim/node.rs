@@ -1,6 +1,7 @@
 //! Names for what takes part in a run, and the numbers they hand to each other.
 
 use std::fmt;
+use std::num::NonZeroU16;
 
 use serde::{Serialize, Serializer};
 
@@ -166,13 +167,38 @@ impl Serialize for LockValue {
 
 /// Which attempt of a client at its job, counted from 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
-pub struct Attempt(u8);
+pub struct Attempt(u16);
 
 impl Attempt {
     /// The attempt with which a client starts.
     pub const FIRST: Attempt = Attempt(1);
 
     pub(super) fn next(self) -> Attempt {
-        Attempt(self.0 + 1)
+        Attempt(self.0.saturating_add(1))
+    }
+}
+
+/// A period of a scheduled job, counted from 1. It is also the idempotency key of its e-mail.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
+pub struct Period(NonZeroU16);
+
+impl Period {
+    /// The period with which a run starts.
+    pub const FIRST: Period = Period(NonZeroU16::MIN);
+
+    /// The period after this one.
+    pub fn next(self) -> Period {
+        Period(self.0.saturating_add(1))
+    }
+
+    /// 1 for the first period.
+    pub fn number(self) -> u32 {
+        self.0.get().into()
+    }
+}
+
+impl fmt::Display for Period {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(out)
     }
 }

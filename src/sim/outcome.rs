@@ -1,10 +1,11 @@
-//! Judges a run from its events alone: what is stored, and what went wrong.
+//! The facts about a run, and its class.
 
 use serde::{Serialize, Serializer};
 
-use super::choice::Policy;
-use super::event::{Event, EventKind, GaveUp, Observer, Write};
-use super::node::{ClientId, Token, Version};
+use super::choice::{Policy, Workload};
+use super::event::{Event, Observer as _};
+use super::judge::Judge;
+use super::node::{ClientId, Period};
 use super::setup::{Params, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
@@ -15,11 +16,17 @@ use super::world::World;
 pub enum OutcomeClass {
     /// An update was lost: a write replaced data that its sender had not read.
     Corrupted,
+    /// The job of a period had its effect more than once.
+    Duplicated,
     /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
     /// lost, but no check ruled that out.
     AtRisk,
-    /// A client that is alive never got the lock, or nobody wrote.
+    /// A client that is alive never gets the lock, or nobody wrote.
     Stuck,
+    /// A period had no job, or a leader gave up while the lock was still its own.
+    Interrupted,
+    /// The run was cut short before anything worse happened.
+    Incomplete,
     /// A late write was refused, or the lock failed where the storage's check rules a loss out.
     Protected,
     /// None of that.
@@ -28,10 +35,13 @@ pub enum OutcomeClass {
 
 impl OutcomeClass {
     /// Every way to end, worst first.
-    pub const ALL: [OutcomeClass; 5] = [
+    pub const ALL: [OutcomeClass; 8] = [
         OutcomeClass::Corrupted,
+        OutcomeClass::Duplicated,
         OutcomeClass::AtRisk,
         OutcomeClass::Stuck,
+        OutcomeClass::Interrupted,
+        OutcomeClass::Incomplete,
         OutcomeClass::Protected,
         OutcomeClass::Safe,
     ];
@@ -42,6 +52,9 @@ impl OutcomeClass {
             OutcomeClass::Corrupted => "corrupted",
             OutcomeClass::AtRisk => "at-risk",
             OutcomeClass::Stuck => "stuck",
+            OutcomeClass::Duplicated => "duplicated",
+            OutcomeClass::Interrupted => "interrupted",
+            OutcomeClass::Incomplete => "incomplete",
             OutcomeClass::Protected => "protected",
             OutcomeClass::Safe => "safe",
         }
@@ -71,6 +84,19 @@ pub struct Outcome {
     pub lost_updates: u32,
     /// How many writes were refused though they were not late.
     pub conflicts: u32,
+    /// How many e-mails were accepted beyond the first of their period.
+    pub duplicates: u32,
+    /// How many such e-mails the receiver dropped.
+    pub deduplicated: u32,
+    /// In how many periods nobody did the job.
+    pub missed: u32,
+    /// How many leaders gave up while the lock was still theirs.
+    pub stepdowns: u32,
+    /// The longest time in which a live client wanted to work and nobody did.
+    #[serde(rename = "idle_us")]
+    pub idle: Duration,
+    /// Why the run ended.
+    pub ending: Ending,
     /// For how long two or more clients believed that they hold the lock.
     #[serde(rename = "overlap_us")]
     pub belief_overlap: Duration,
@@ -83,7 +109,7 @@ pub struct Outcome {
     /// How long each client that got the lock had waited for it, from its first question.
     #[serde(rename = "waits_us")]
     pub waits: Vec<(ClientId, Duration)>,
-    /// Who was still waiting for the lock when the run ended.
+    /// Who waits for the lock for ever.
     pub waiting: Vec<ClientId>,
     /// Who lost its session while it waited for the lock, and gave up.
     pub dropped: Vec<ClientId>,
@@ -94,7 +120,7 @@ pub struct Outcome {
     pub is_guarded: bool,
 }
 
-/// When the storage's check rules a lost update out.
+/// When the storage's check rules a lost update out, or a duplicate of a scheduled job.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Guarantee {
     /// Never. Tokens on writes alone let a late write in before the next holder has written.
@@ -111,9 +137,11 @@ impl Params {
     pub fn guarantee(&self) -> Guarantee {
         let profile = self.profile();
         match self.storage {
+            // Both senders of a duplicate can have valid tokens.
+            Policy::Fencing if self.workload == Workload::Cron => Guarantee::None,
             Policy::Fencing if self.fence_reads && profile.forgets => Guarantee::WithUniqueTokens,
             Policy::Fencing if self.fence_reads || profile.can_check_tokens => Guarantee::Always,
-            Policy::Conditional | Policy::Value => Guarantee::Always,
+            Policy::Conditional | Policy::Value | Policy::Idempotent => Guarantee::Always,
             Policy::Any | Policy::Fencing => Guarantee::None,
         }
     }
@@ -146,7 +174,15 @@ impl Outcome {
 
     /// Whether a live client never got the lock, or nobody wrote.
     pub(crate) fn is_stuck(&self) -> bool {
-        !self.waiting.is_empty() || !self.dropped.is_empty() || self.accepted == 0
+        match self.ending {
+            Ending::Complete => {
+                !self.waiting.is_empty()
+                    || !self.dropped.is_empty()
+                    || self.accepted + self.missed == 0
+            }
+            Ending::Deadlock => true,
+            Ending::CutShort => false,
+        }
     }
 
     /// The worst thing that happened. Nothing else classifies a run.
@@ -154,11 +190,17 @@ impl Outcome {
         let has_lock_failed = !self.lease_overlap.is_zero() || self.late_accepted > 0;
         if self.lost_updates > 0 {
             OutcomeClass::Corrupted
+        } else if self.duplicates > 0 {
+            OutcomeClass::Duplicated
         } else if has_lock_failed && !self.is_guarded {
             OutcomeClass::AtRisk
         } else if self.is_stuck() {
             OutcomeClass::Stuck
-        } else if has_lock_failed || self.late_rejected > 0 {
+        } else if self.missed + self.stepdowns > 0 {
+            OutcomeClass::Interrupted
+        } else if self.ending == Ending::CutShort {
+            OutcomeClass::Incomplete
+        } else if has_lock_failed || self.late_rejected + self.deduplicated > 0 {
             OutcomeClass::Protected
         } else {
             OutcomeClass::Safe
@@ -171,7 +213,13 @@ impl Outcome {
 pub struct RunEnd {
     /// When.
     pub at: Time,
-    /// Who was still waiting for the lock.
+    /// Why.
+    pub ending: Ending,
+    /// What the clients did with the lock.
+    pub workload: Workload,
+    /// The first period of a scheduled job that is not decided.
+    pub open_period: Option<Period>,
+    /// Who waits for the lock for ever.
     pub waiting: Vec<ClientId>,
     /// What the storage's check guaranteed.
     pub guarantee: Guarantee,
@@ -179,203 +227,15 @@ pub struct RunEnd {
     pub unfinished: Vec<ClientId>,
 }
 
-/// What the judge knows of a client.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-struct ClientState {
-    asked: Option<Time>,
-    token: Option<Token>,
-    believes: bool,
-    promised: bool,
-    holds: bool,
-    dead: bool,
-    /// Which holder of the lock it was, counted from 1.
-    turn: u32,
-}
-
-/// Watches a run and judges it. Needs no memory of the events.
-#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Judge {
-    now: Time,
-    clients: [ClientState; ClientId::MOST],
-    turns: u32,
-    is_token_reused: bool,
-    version: Version,
-    /// Which holder wrote the value that is stored now, counted from 1.
-    stored_turn: u32,
-    /// How long those who got the lock had waited for it, in the order in which they did.
-    waits: [Option<(ClientId, Duration)>; ClientId::MOST],
-    /// The rest of what is known.
-    outcome: Outcome,
-}
-
-impl Judge {
-    /// The outcome of the run that was watched, if it ended like this.
-    pub fn conclude(mut self, end: RunEnd) -> Outcome {
-        self.advance(end.at);
-        self.outcome.waits = self.waits.into_iter().flatten().collect();
-        self.outcome.waiting = end.waiting;
-        self.outcome.unfinished = end.unfinished;
-        self.outcome.is_guarded = match end.guarantee {
-            Guarantee::None => false,
-            Guarantee::WithUniqueTokens => !self.is_token_reused,
-            Guarantee::Always => true,
-        };
-        self.outcome
-    }
-
-    /// The facts so far, except for the waits, and for those about the end of the run.
-    pub fn so_far(&self) -> &Outcome {
-        &self.outcome
-    }
-
-    /// Whether several clients believe now that they hold the lock, whether several may rely on
-    /// it, and whether one that is dead holds it.
-    pub(super) fn present_overlaps(&self) -> [bool; 3] {
-        let count =
-            |is: fn(&ClientState) -> bool| self.clients.iter().filter(|client| is(client)).count();
-        [
-            count(|client| client.believes) > 1,
-            count(|client| client.promised) > 1,
-            count(|client| client.holds && client.dead) > 0,
-        ]
-    }
-
-    /// Who wrote the value that is stored now.
-    pub fn stored(&self) -> Option<ClientId> {
-        self.outcome.stored
-    }
-
-    /// The version of the value that is stored now.
-    pub fn version(&self) -> Version {
-        self.version
-    }
-
-    /// Whether a write that arrives now from this client would be late.
-    pub fn is_late(&self, client: ClientId) -> bool {
-        let standing = self.clients[client.index()];
-        !standing.promised && !standing.holds
-    }
-
-    /// Whether a client holds the lock now according to the service.
-    pub fn holds(&self, client: ClientId) -> bool {
-        self.clients[client.index()].holds
-    }
-
-    /// Whether a client believes now that it holds the lock.
-    pub fn believes(&self, client: ClientId) -> bool {
-        self.clients[client.index()].believes
-    }
-
-    /// Whether a client is entitled now to rely on the lock.
-    pub fn may_rely(&self, client: ClientId) -> bool {
-        self.clients[client.index()].promised
-    }
-
-    /// Whether the stored value is that of a later holder than this client. Nobody is later than a
-    /// client that never held the lock.
-    pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
-        let mine = self.clients[client.index()].turn;
-        mine > 0 && self.stored_turn > mine
-    }
-
-    /// Whether an accepted write that arrives now from this client would be late and replace the
-    /// value of a later holder.
-    pub(crate) fn overwrites(&self, client: ClientId) -> bool {
-        self.is_late(client) && self.is_superseded(client)
-    }
-
-    fn advance(&mut self, to: Time) {
-        let passed = to.since(self.now);
-        self.now = to;
-        if passed.is_zero() {
-            return;
-        }
-        let [overlap, double, held_by_dead] = self.present_overlaps();
-        for (holds, length) in [
-            (overlap, &mut self.outcome.belief_overlap),
-            (double, &mut self.outcome.lease_overlap),
-            (held_by_dead, &mut self.outcome.held_by_dead),
-        ] {
-            if holds {
-                *length += passed;
-            }
-        }
-    }
-
-    fn accept(&mut self, write: Write, version: Version) {
-        self.outcome.accepted += 1;
-        if write.base < self.version {
-            self.outcome.lost_updates += 1;
-        }
-        if self.is_late(write.client) {
-            self.outcome.late_accepted += 1;
-        }
-        if self.overwrites(write.client) {
-            self.outcome.overwritten += 1;
-        }
-        self.outcome.stored = Some(write.client);
-        self.stored_turn = self.clients[write.client.index()].turn;
-        self.version = version;
-    }
-
-    fn reject(&mut self, write: Write) {
-        self.outcome.rejected += 1;
-        if self.is_late(write.client) {
-            self.outcome.late_rejected += 1;
-        } else {
-            self.outcome.conflicts += 1;
-        }
-    }
-}
-
-impl Observer for Judge {
-    fn observe(&mut self, event: Event) {
-        self.advance(event.at);
-        if let Some(id) = event.client() {
-            if let EventKind::Acquired { token: token @ Some(_), .. } = event.kind {
-                self.is_token_reused |= self.clients.iter().any(|other| other.token == token);
-                self.clients[id.index()].token = token;
-            }
-            let client = &mut self.clients[id.index()];
-            client.believes &= !event.kind.ends_belief();
-            client.promised &= !event.kind.ends_promise();
-            match event.kind {
-                EventKind::Asked => {
-                    client.asked.get_or_insert(event.at);
-                }
-                EventKind::Acquired { until, .. } => {
-                    client.believes = true;
-                    client.promised = until > event.at;
-                    let wait = event.at.since(client.asked.unwrap_or(event.at));
-                    let is_own = |place: &&mut Option<(ClientId, Duration)>| {
-                        place.is_none_or(|(other, _)| other == id)
-                    };
-                    if let Some(place) = self.waits.iter_mut().find(is_own) {
-                        place.get_or_insert((id, wait));
-                    }
-                }
-                EventKind::Extended { until } => client.promised = until > event.at,
-                EventKind::Crashed => client.dead = true,
-                EventKind::StartedOver => {
-                    client.asked = None;
-                    self.outcome.dropped.retain(|dropped| *dropped != id);
-                }
-                EventKind::GaveUp { why: GaveUp::SessionEnded } => self.outcome.dropped.push(id),
-                _ => {}
-            }
-        }
-        match event.kind {
-            EventKind::Granted { client, .. } => {
-                self.turns += 1;
-                let standing = &mut self.clients[client.index()];
-                standing.holds = true;
-                standing.turn = self.turns;
-            }
-            EventKind::Remembered { client } => self.clients[client.index()].holds = true,
-            EventKind::Ended { client, .. } => self.clients[client.index()].holds = false,
-            EventKind::WriteAccepted { write, version } => self.accept(write, version),
-            EventKind::WriteRejected { write, .. } => self.reject(write),
-            _ => {}
-        }
-    }
+/// Why a run ended.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Ending {
+    /// The workload is done, or it would only repeat itself.
+    #[default]
+    Complete,
+    /// Work is left, and nothing that is pending lets anybody do it.
+    Deadlock,
+    /// The run reached its limit of steps or of time. The rest is not known.
+    CutShort,
 }

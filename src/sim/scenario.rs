@@ -1,7 +1,8 @@
 //! What each scenario does to a run: the faults it adds, and how it changes a client's job.
 
-use super::choice::{JobOfA, Renewal, Restart, Scenario};
+use super::choice::{JobOfA, Policy, Renewal, Restart, Scenario, Shutdown, Workload};
 use super::fault::{Anchor, Fault, FaultKind, Route, Start};
+use super::limits;
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, Protocol};
 use super::setup::{Params, Setup};
@@ -12,6 +13,36 @@ const INTO_WORK: Duration = Duration::from_millis(250);
 
 /// How long a server of Redlock takes to come back, if nothing holds it up.
 const PROMPT: Duration = Duration::from_millis(100);
+
+/// How long a leader has led when its fault starts.
+const INTO_TERM: Duration = Duration::from_secs(2);
+
+/// The shortest work of a leader. Without it, a leader could write endlessly in no time.
+const LEAST_UPDATE: Duration = Duration::from_millis(100);
+
+impl Workload {
+    /// The scenarios that tell a story with it, in the order in which they are offered.
+    pub fn scenarios(self) -> &'static [Scenario] {
+        use Scenario::*;
+        match self {
+            Workload::Update => {
+                &[Normal, Pause, CheckPause, Overrun, Delay, Crash, Partition, ClockJump, Failover]
+            }
+            Workload::Cron => &[Normal, Late, Crash, Hang],
+            Workload::Leader => &[Outage, Crash, Stop, Hang, Revoke, CheckPause],
+        }
+    }
+
+    /// What a storage can check of its writes. The sender of an e-mail has read nothing.
+    pub fn policies(self) -> &'static [Policy] {
+        match self {
+            Workload::Update | Workload::Leader => {
+                &[Policy::Any, Policy::Fencing, Policy::Conditional, Policy::Value]
+            }
+            Workload::Cron => &[Policy::Any, Policy::Fencing, Policy::Idempotent],
+        }
+    }
+}
 
 /// What a client does between getting the lock and giving it back.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -26,6 +57,12 @@ pub struct Job {
     pub check: bool,
     /// Whether it stops working as soon as it learns that its lease is over.
     pub abort_on_lease_loss: bool,
+    /// Whether it stops working when its library reports the lock as lost.
+    pub heeds_library: bool,
+    /// Whether it waits for a lock that is taken. Otherwise it tries once.
+    pub waits: bool,
+    /// Whether it keeps the lock after a write, and begins the next update.
+    pub leads: bool,
 }
 
 impl Params {
@@ -41,17 +78,64 @@ impl Params {
             | Scenario::Delay
             | Scenario::Crash
             | Scenario::ClockJump
-            | Scenario::Failover => JobOfA::Same,
+            | Scenario::Failover
+            | Scenario::Outage
+            | Scenario::Hang
+            | Scenario::Stop
+            | Scenario::Revoke
+            | Scenario::Late => JobOfA::Same,
         }
     }
 
     /// How holders renew their lease, unless A's job says otherwise. Never [`Renewal::Auto`].
     pub fn renewal(&self) -> Renewal {
+        if self.lease.finite().is_none() {
+            return Renewal::Off;
+        }
+        if self.workload == Workload::Leader {
+            return Renewal::On;
+        }
         match self.renew {
             Renewal::Auto if !self.profile().library_renews => Renewal::Off,
             Renewal::Auto if self.scenario == Scenario::Delay => Renewal::Work,
             Renewal::Auto => Renewal::On,
             Renewal::On | Renewal::Off | Renewal::Work => self.renew,
+        }
+    }
+
+    /// The granted lease as a measure for other lengths. Without expiry it is the default lease.
+    pub fn finite_lease(&self) -> Duration {
+        self.profile().granted_lease.finite().unwrap_or_else(|| Params::default().lease)
+    }
+
+    /// Whether any holder renews its lease.
+    pub fn has_renewals(&self) -> bool {
+        self.renewal() != Renewal::Off
+            || self.job_of_a() == JobOfA::Renews && self.lease.finite().is_some()
+    }
+
+    /// The time between two renewals of a lease. The clients of etcd and ZooKeeper, and Redisson,
+    /// renew after a third.
+    pub fn interval_for(&self, lease: Duration) -> Duration {
+        self.interval.unwrap_or(lease / 3)
+    }
+
+    /// Whether a client that is shut down releases its lock.
+    pub fn releases_at_shutdown(&self) -> bool {
+        match self.shutdown {
+            Shutdown::Auto => self.profile().library_releases,
+            Shutdown::Release => true,
+            Shutdown::Keep => false,
+        }
+    }
+
+    /// When a client first asks for the lock.
+    pub fn start_of(&self, client: ClientId) -> Time {
+        match self.scenario == Scenario::Late && client == ClientId::B {
+            true => {
+                (self.starts.of(ClientId::A) + self.pause).min(Time::ZERO + *limits::START.end())
+            }
+            false => self.starts.of(client),
         }
     }
 
@@ -64,7 +148,9 @@ impl Params {
     fn least_absence(&self) -> Duration {
         match self.restart {
             Restart::Prompt => Duration::ZERO,
-            Restart::Delayed => self.profile().granted_lease + Duration::from_secs(1),
+            Restart::Delayed => {
+                (self.finite_lease() + Duration::from_secs(1)).min(*limits::FAULT.end())
+            }
         }
     }
 }
@@ -76,23 +162,48 @@ impl Setup {
         let (check, obey) = (params.check, params.abort_on_lease_loss);
         let renewal = params.renewal();
         let (renew, blocks_on_write) = (renewal != Renewal::Off, renewal == Renewal::Work);
-        let plain =
-            Job { work: params.work, renew, blocks_on_write, check, abort_on_lease_loss: obey };
+        let leads = params.workload == Workload::Leader;
+        let least = if leads { LEAST_UPDATE } else { Duration::ZERO };
+        let heeds_library = obey || leads || params.deadline.is_some();
+        let plain = Job {
+            work: params.work.max(least),
+            heeds_library,
+            waits: params.workload != Workload::Cron,
+            leads,
+            renew,
+            blocks_on_write,
+            check,
+            abort_on_lease_loss: obey,
+        };
         if client != ClientId::A {
             return plain;
         }
         match params.job_of_a() {
             JobOfA::Same => plain,
             JobOfA::Checks => Job { check: true, ..plain },
-            JobOfA::Works => Job { work: params.pause, ..plain },
-            JobOfA::Renews => Job { work: params.pause, renew: true, ..plain },
+            JobOfA::Works => Job { work: params.pause.max(least), ..plain },
+            JobOfA::Renews => {
+                Job { work: params.pause.max(least), renew: params.has_renewals(), ..plain }
+            }
         }
+    }
+
+    /// When the first client asks for the lock.
+    pub fn first_start(&self) -> Time {
+        self.clients().map(|client| self.params().start_of(client)).min().unwrap_or_default()
+    }
+
+    /// When the last client first asks for the lock.
+    pub fn last_start(&self) -> Time {
+        self.clients().map(|client| self.params().start_of(client)).max().unwrap_or_default()
     }
 
     /// The same run as a custom one, whose faults can be changed one by one.
     pub fn as_custom(&self) -> Params {
         let mut params = *self.params();
         params.job = params.job_of_a();
+        params.starts =
+            params.starts.with(ClientId::B, params.start_of(ClientId::B).since(Time::ZERO));
         if params.renewal() == Renewal::Work {
             params.renew = Renewal::Work;
         }
@@ -109,9 +220,24 @@ impl Setup {
         let client = ClientId::A;
         let length = self.params().pause;
         let after = |anchor, offset| Start::After { client, anchor, offset };
-        let into_work = after(Anchor::Work, INTO_WORK.min(self.job(client).work / 2));
+        let into_work = match self.params().workload {
+            Workload::Update | Workload::Cron => {
+                after(Anchor::Work, INTO_WORK.min(self.job(client).work / 2))
+            }
+            Workload::Leader => after(Anchor::Work, INTO_TERM),
+        };
         match self.params().scenario {
-            Scenario::Normal | Scenario::Overrun => Vec::new(),
+            Scenario::Normal | Scenario::Overrun | Scenario::Late => Vec::new(),
+            Scenario::Outage => {
+                vec![Fault { start: into_work, kind: FaultKind::Outage { length } }]
+            }
+            Scenario::Hang => {
+                vec![Fault { start: into_work, kind: FaultKind::Hang { client, length: None } }]
+            }
+            Scenario::Stop => vec![Fault { start: into_work, kind: FaultKind::Stop { client } }],
+            Scenario::Revoke => {
+                vec![Fault { start: into_work, kind: FaultKind::Revoke { client } }]
+            }
             Scenario::Pause => {
                 vec![Fault { start: into_work, kind: FaultKind::Pause { client, length } }]
             }
@@ -129,7 +255,7 @@ impl Setup {
                 vec![Fault { start: into_work, kind: partition }]
             }
             Scenario::ClockJump => {
-                let by = self.granted_lease() + Duration::from_secs(1);
+                let by = self.params().finite_lease() + Duration::from_secs(1);
                 self.at_the_last_of_a_bare_majority(|server| FaultKind::Jump { server, by })
             }
             Scenario::Failover => match self.params().profile().failover {

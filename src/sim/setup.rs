@@ -1,18 +1,18 @@
 //! What a run is made from.
 
 use std::fmt;
-use std::ops::RangeInclusive;
 
 use super::choice::{
     ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
-    SequencerCheck, ServiceKind, TokenSource,
+    SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 use super::clock::Ppm;
 use super::fault::{Fault, FaultKind, FaultList, Start};
+use super::limits;
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, Profile, Protocol, ServiceOption, profile};
 use super::starts::Starts;
-use super::time::{Duration, Time};
+use super::time::Duration;
 
 /// What a user can set, each value on its own. [`Setup::new`] checks that they go together.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -25,11 +25,11 @@ pub struct Params {
     pub storage: Policy,
     /// Whether fencing tokens go along with reads too.
     pub fence_reads: bool,
-    /// The lease that clients ask for.
+    /// The lease that clients ask for. With [`Duration::FOREVER`], the lock never expires.
     pub lease: Duration,
     /// How long the scenario's fault lasts.
     pub pause: Duration,
-    /// Whether a holder renews its lease, at every third of it.
+    /// Whether a holder renews its lease.
     pub renew: Renewal,
     /// Whether a client looks at its lease right before it writes.
     pub check: bool,
@@ -79,6 +79,21 @@ pub struct Params {
     pub sequencer: SequencerCheck,
     /// When a server of Redlock that has lost its memory takes part again.
     pub restart: Restart,
+    /// What clients do with the lock.
+    pub workload: Workload,
+    /// The period of a scheduled job.
+    pub every: Duration,
+    /// How long a client keeps the lock at the least, if it gets to its write.
+    pub hold: Duration,
+    /// The time between two renewals. `None`: a third of the lease.
+    pub interval: Option<Duration>,
+    /// How long a holder tries to renew before it gives up, from the start of the first renewal
+    /// that fails. `None`: as the usual library of the service does.
+    pub deadline: Option<Duration>,
+    /// When a client releases the lock.
+    pub unlock: Unlock,
+    /// What becomes of the lock of a client that is shut down.
+    pub shutdown: Shutdown,
 }
 
 impl Default for Params {
@@ -115,6 +130,13 @@ impl Default for Params {
             lag: Duration::from_millis(100),
             sequencer: SequencerCheck::Observed,
             restart: Restart::Prompt,
+            workload: Workload::Update,
+            every: Duration::from_secs(60),
+            hold: Duration::ZERO,
+            interval: None,
+            deadline: None,
+            unlock: Unlock::Confirmed,
+            shutdown: Shutdown::Auto,
         }
     }
 }
@@ -145,13 +167,14 @@ impl Params {
         self.profile().is_random || !self.jitter.is_zero()
     }
 
-    /// Whether the service provides what the storage needs for a policy.
+    /// Whether the service and the workload provide what the storage needs for a policy.
     pub fn allows(&self, policy: Policy) -> bool {
-        match policy {
-            Policy::Any | Policy::Conditional => true,
-            Policy::Fencing => self.has_tokens(),
-            Policy::Value => self.has_values(),
-        }
+        self.workload.policies().contains(&policy)
+            && match policy {
+                Policy::Any | Policy::Conditional | Policy::Idempotent => true,
+                Policy::Fencing => self.has_tokens(),
+                Policy::Value => self.has_values(),
+            }
     }
 
     /// Whether the clients and servers that a fault needs take part.
@@ -165,7 +188,12 @@ impl Params {
         };
         anchor
             && match fault.kind {
-                FaultKind::Pause { client: id, .. } | FaultKind::Crash { client: id } => client(id),
+                FaultKind::Pause { client: id, .. }
+                | FaultKind::Crash { client: id }
+                | FaultKind::Hang { client: id, .. }
+                | FaultKind::Stop { client: id }
+                | FaultKind::Revoke { client: id } => client(id),
+                FaultKind::Outage { .. } => true,
                 FaultKind::Delay { client: id, route, .. } => {
                     client(id) && route.server().is_none_or(server)
                 }
@@ -192,47 +220,6 @@ impl Params {
     }
 }
 
-/// The lengths that can be set, with the range of each.
-pub mod limits {
-    use super::{Duration, Ppm, RangeInclusive, Time};
-
-    const fn millis(least: u64, most: u64) -> RangeInclusive<Duration> {
-        RangeInclusive::new(Duration::from_millis(least), Duration::from_millis(most))
-    }
-
-    /// The lease that clients ask for.
-    pub const LEASE: RangeInclusive<Duration> = millis(500, 120_000);
-    /// The length of the scenario's fault.
-    pub const PAUSE: RangeInclusive<Duration> = millis(0, 300_000);
-    /// The length of the work.
-    pub const WORK: RangeInclusive<Duration> = millis(0, 300_000);
-    /// The latency, and the jitter on top of it.
-    pub const LATENCY: RangeInclusive<Duration> = millis(0, 5_000);
-    /// When a client asks for the lock, as the time since the run began.
-    pub const START: RangeInclusive<Duration> = millis(0, 300_000);
-    /// ZooKeeper's tick.
-    pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
-    /// Chubby's lock-delay, whose upper bound in the paper (section 2.4) is one minute.
-    pub const LOCK_DELAY: RangeInclusive<Duration> = millis(0, 60_000);
-    /// How far a replica is behind.
-    pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
-    /// How much too fast a clock runs while it is slewed: chrony does up to 83,333 ppm
-    /// (`maxslewrate` in `chrony.conf(5)`).
-    pub const SLEW: RangeInclusive<Ppm> = RangeInclusive::new(Ppm::new(1), Ppm::new(83_333));
-    /// The delay before another try.
-    pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
-    /// The number of clients.
-    pub const CLIENTS: RangeInclusive<u8> = 2..=super::ClientId::MOST as u8;
-    /// The numbers of servers that Redlock can have; odd, so that a majority is clear.
-    pub const NODES: [u8; 3] = [3, 5, 7];
-    /// The latest start of a fault.
-    pub const LATEST: Time = Time::from_micros(600_000_000);
-    /// The length of a fault.
-    pub const FAULT: RangeInclusive<Duration> = millis(0, 600_000);
-    /// How far a clock can be set: up to ten days.
-    pub const JUMP: RangeInclusive<Duration> = millis(0, 864_000_000);
-}
-
 /// Why a run cannot be made from some [`Params`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SetupError {
@@ -240,6 +227,8 @@ pub enum SetupError {
     NoTokens(ServiceKind),
     /// The storage was to compare lock values, and the service has none.
     NoValues(ServiceKind),
+    /// The storage was to check something that writes of this workload do not carry.
+    NoSuchCheck(Workload),
     /// A fault needs a client or a server that does not take part. This is the fault's place in the
     /// list, from 1.
     NoPlace(usize),
@@ -255,6 +244,9 @@ impl fmt::Display for SetupError {
             }
             SetupError::NoValues(service) => {
                 write!(out, "{} has no lock value", service.word())
+            }
+            SetupError::NoSuchCheck(workload) => {
+                write!(out, "the workload {} has no such check", workload.word())
             }
             SetupError::NoPlace(number) => {
                 write!(out, "fault {number} happens to something that does not take part")
@@ -278,7 +270,17 @@ impl Setup {
     /// Names the first thing that is wrong with them.
     pub fn new(params: Params) -> Result<Setup, SetupError> {
         let ranges = [
-            ("lease", limits::LEASE.contains(&params.lease)),
+            (
+                "lease",
+                params.lease.finite().map_or_else(
+                    || params.profile().can_omit_expiry,
+                    |it| limits::LEASE.contains(&it),
+                ),
+            ),
+            ("every", limits::EVERY.contains(&params.every)),
+            ("hold", limits::HOLD.contains(&params.hold)),
+            ("interval", params.interval.is_none_or(|it| limits::RENEWAL.contains(&it))),
+            ("deadline", params.deadline.is_none_or(|it| limits::RENEWAL.contains(&it))),
             ("pause", limits::PAUSE.contains(&params.pause)),
             ("work", limits::WORK.contains(&params.work)),
             ("clients", limits::CLIENTS.contains(&params.clients)),
@@ -303,9 +305,12 @@ impl Setup {
         match params.storage {
             Policy::Fencing if !params.has_tokens() => Err(SetupError::NoTokens(params.service)),
             Policy::Value if !params.has_values() => Err(SetupError::NoValues(params.service)),
-            Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Value => {
-                Ok(Setup(params))
-            }
+            policy if !params.allows(policy) => Err(SetupError::NoSuchCheck(params.workload)),
+            Policy::Any
+            | Policy::Fencing
+            | Policy::Conditional
+            | Policy::Value
+            | Policy::Idempotent => Ok(Setup(params)),
         }
     }
 

@@ -1,7 +1,7 @@
 //! When each client asks for the lock.
 
+use super::limits;
 use super::node::ClientId;
-use super::setup::limits;
 use super::time::{Duration, Time};
 
 /// How long after one client the next one asks by default.

@@ -2,6 +2,7 @@
 
 use super::choice::Policy;
 use super::event::{EventKind, Refusal, Write};
+use super::liveness::Periods;
 use super::node::{ClientId, LockValue, Token, Version};
 use super::setup::Setup;
 
@@ -20,6 +21,8 @@ pub struct Storage {
     lock_value: Option<LockValue>,
     /// Writes on whose tokens the lock service has not said anything yet.
     waiting: Vec<Write>,
+    /// The idempotency keys of the e-mails that have arrived.
+    received: Periods,
 }
 
 impl Storage {
@@ -34,6 +37,7 @@ impl Storage {
             highest: Token::default(),
             lock_value: None,
             waiting: Vec::new(),
+            received: Periods::default(),
         }
     }
 
@@ -75,6 +79,9 @@ impl Storage {
         self.value = Some(write.client);
         self.version = self.version.next();
         self.see(write.token);
+        if let Some(period) = write.period {
+            self.received.insert(period);
+        }
         Some(EventKind::WriteAccepted { write, version: self.version })
     }
 
@@ -86,6 +93,9 @@ impl Storage {
         let (highest, version, value) = (self.highest, self.version, self.lock_value);
         match self.policy {
             Policy::Any => None,
+            Policy::Idempotent => {
+                write.period.filter(|it| self.received.contains(*it)).map(|_| Refusal::Duplicate)
+            }
             Policy::Fencing if self.asks_service => (!vouched).then_some(Refusal::Sequencer),
             // A holder may write often, so its own token is let through again and again.
             Policy::Fencing => {
@@ -109,7 +119,9 @@ mod tests {
     fn storage(storage: Policy) -> Storage {
         let service = match storage {
             Policy::Value => ServiceKind::Redis,
-            Policy::Any | Policy::Fencing | Policy::Conditional => ServiceKind::Chubby,
+            Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
+                ServiceKind::Chubby
+            }
         };
         let params = Params { service, storage, ..Params::default() };
         Storage::new(&Setup::new(params).expect("a possible storage"))
@@ -119,7 +131,7 @@ mod tests {
 
     fn write(client: ClientId, token: Token, base: Version) -> Write {
         let value = Some(LockValue::new(0, client));
-        Write { client, token: Some(token), value, base, sent: Time::ZERO }
+        Write { client, token: Some(token), value, base, sent: Time::ZERO, period: None }
     }
 
     fn refused(storage: &mut Storage, write: Write) -> Option<Refusal> {

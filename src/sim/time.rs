@@ -5,13 +5,13 @@
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
 
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 const MICROS_PER_MILLI: u64 = 1_000;
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
 /// An instant of simulated time, in microseconds since the run began.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Time(u64);
 
 /// A length of simulated time, in microseconds.
@@ -21,6 +21,9 @@ pub struct Duration(u64);
 impl Time {
     /// The instant at which every run begins.
     pub const ZERO: Time = Time(0);
+
+    /// Later than everything: any instant plus [`Duration::FOREVER`]. JSON has `null` for it.
+    pub const NEVER: Time = Time(u64::MAX);
 
     /// The instant `micros` microseconds into the run.
     pub const fn from_micros(micros: u64) -> Time {
@@ -49,6 +52,14 @@ impl Time {
 impl Duration {
     /// No time at all.
     pub const ZERO: Duration = Duration(0);
+
+    /// The lease of a lock without expiry. Sums and multiples of it are endless too.
+    pub const FOREVER: Duration = Duration(u64::MAX);
+
+    /// This length, unless it is [`Duration::FOREVER`].
+    pub fn finite(self) -> Option<Duration> {
+        (self != Duration::FOREVER).then_some(self)
+    }
 
     /// A length of `micros` microseconds.
     pub const fn from_micros(micros: u64) -> Duration {
@@ -88,6 +99,12 @@ impl Duration {
     /// This length less `other`; zero if `other` is longer.
     pub const fn saturating_sub(self, other: Duration) -> Duration {
         Duration(self.0.saturating_sub(other.0))
+    }
+}
+
+impl Serialize for Time {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        (*self != Time::NEVER).then_some(self.0).serialize(to)
     }
 }
 

@@ -1,6 +1,6 @@
 //! A whole run: its events and its outcome.
 
-use super::event::{Event, EventKind};
+use super::event::{Event, EventKind, Skip};
 use super::node::{ClientId, Node, ServerId};
 use super::outcome::Outcome;
 use super::setup::Setup;
@@ -135,6 +135,9 @@ impl Spans {
                 }
                 EventKind::Reconnected { server } => {
                     self.end(SpanKind::Partition(server), client, at)
+                }
+                EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+                    self.end(SpanKind::Waiting, client, at)
                 }
                 EventKind::Paused { .. } => self.begin(SpanKind::Pause, client, at),
                 EventKind::Woke | EventKind::Crashed => self.end(SpanKind::Pause, client, at),

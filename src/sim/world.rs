@@ -3,25 +3,29 @@
 //! What happens is told to an [`Observer`] and not kept, so a world is cheap to clone, and a
 //! search over many runs can branch anywhere.
 
+mod ending;
+mod faults;
 mod injection;
+mod polling;
+mod schedule;
 
 use std::sync::Arc;
 
-use super::choice::ClockSetting;
+use super::choice::Workload;
 use super::client::Client;
 use super::context::{Context, Faults};
 use super::event::{EventKind, Observer, Write};
-use super::event_queue::{EventQueue, Scheduled};
-use super::fault::{FaultKind, Start};
+use super::event_queue::{EventQueue, Scheduled, Timer};
+use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
-use super::node::{Attempt, ClientId, Node};
-use super::outcome::RunEnd;
+use super::node::{Attempt, ClientId, Node, Period, ServerId};
 use super::random::Random;
 use super::service::LockService;
 use super::setup::Setup;
 use super::storage::Storage;
 use super::time::Time;
+use schedule::Schedule;
 
 /// The actors of a run and what lies between them.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,6 +40,11 @@ pub struct World {
     storage: Storage,
     clients: Vec<Client>,
     attempts: [Attempt; ClientId::MOST],
+    schedule: Schedule,
+    /// How many outages the lock service is in at the same time.
+    outages: u8,
+    /// How many steps the run has taken.
+    steps: u32,
 }
 
 impl World {
@@ -45,11 +54,14 @@ impl World {
             setup: Arc::new(setup),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
-            faults: Faults::new(setup.faults()),
+            faults: Faults::new(&setup),
             network: Network::new(&setup),
             random: Random::new(setup.params().seed),
             service: LockService::new(&setup),
             storage: Storage::new(&setup),
+            schedule: Schedule::default(),
+            outages: 0,
+            steps: 0,
             attempts: [Attempt::FIRST; ClientId::MOST],
             clients: Vec::with_capacity(usize::from(setup.params().clients)),
         };
@@ -57,6 +69,9 @@ impl World {
             Start::At(time) => Some(time),
             Start::After { .. } => None,
         });
+        if setup.params().workload == Workload::Cron {
+            world.event_queue.schedule(setup.first_start(), Scheduled::PeriodBegins(Period::FIRST));
+        }
         for id in setup.clients() {
             let observer = &mut ();
             let client = world.with(observer, |_, context| Client::new(id, context));
@@ -70,41 +85,19 @@ impl World {
         self.now
     }
 
-    /// How the run ends, if it ends now.
-    pub fn end(&self) -> RunEnd {
-        let those = |is: fn(&Client) -> bool| {
-            let clients = self.setup.clients().zip(&self.clients);
-            clients.filter(|(_, client)| is(client)).map(|(id, _)| id).collect()
-        };
-        let unfinished = those(|client| !client.is_over() && !client.is_waiting());
-        RunEnd {
-            at: self.now,
-            waiting: those(Client::is_waiting),
-            guarantee: self.setup.params().guarantee(),
-            unfinished,
-        }
-    }
-
-    fn is_over(&self) -> bool {
-        let is_quiet = self.network.is_quiet() && !self.storage.is_waiting();
-        is_quiet && self.clients.iter().all(Client::is_over)
-    }
-
     /// Lets the next thing happen; false if the run is over.
-    ///
-    /// It is over when every client is done or dead and nothing is on its way any more, or ten
-    /// minutes after the last fault and the last work.
     pub fn step(&mut self, observer: &mut dyn Observer) -> bool {
         if self.is_over() {
+            return false;
+        }
+        if self.event_queue.next_at() > Some(self.faults.horizon) {
+            self.now = self.faults.horizon;
             return false;
         }
         let Some((at, scheduled)) = self.event_queue.next() else {
             return false;
         };
-        if at > self.faults.horizon {
-            self.now = self.faults.horizon;
-            return false;
-        }
+        self.steps += 1;
         self.now = at;
         match scheduled {
             Scheduled::FaultBegins(number) => self.begin(number, observer),
@@ -113,6 +106,11 @@ impl World {
             Scheduled::LeaseCheck(server, client) => self.with(observer, |actors, context| {
                 actors.service.check_lease(server, client, context);
             }),
+            Scheduled::LockDelayCheck => self.with(observer, |actors, context| {
+                actors.service.check_lease(ServerId::FIRST, ClientId::A, context);
+            }),
+            Scheduled::PeriodBegins(period) => self.begin_period(period, observer),
+            Scheduled::ClientTimer(client, Timer::Ask) => self.poll(client, observer),
             Scheduled::ClientTimer(client, timer) => {
                 self.with_client(client, observer, |client, context| {
                     client.wake_for(timer, context)
@@ -122,124 +120,16 @@ impl World {
         true
     }
 
-    fn begin(&mut self, number: usize, observer: &mut dyn Observer) {
-        if let Some(fault) = self.faults.get(number) {
-            observer.fault_begins(number, self.now);
-            self.inject_now(fault.kind, observer);
-        }
-    }
-
-    /// Lets a fault begin now, and plans its end.
-    fn inject_now(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
-        let lasts = match kind {
-            FaultKind::Pause { length, .. } if length.is_zero() => None,
-            FaultKind::Pause { client, length } => {
-                self.with_client(client, observer, |client, context| client.pause(length, context));
-                Some(length)
-            }
-            FaultKind::Crash { client } => {
-                self.with_client(client, observer, Client::crash);
-                None
-            }
-            FaultKind::Delay { client, route, by } => {
-                self.network.delay_next(client, route, by, self.setup.servers());
-                None
-            }
-            FaultKind::Partition { client, server, length } => {
-                if self.network.partition(client, server) {
-                    self.with(observer, |_, context| {
-                        context.emit(Node::Client(client), EventKind::CutOff { server, length });
-                    });
-                }
-                length
-            }
-            FaultKind::Jump { server, by } => {
-                self.with(observer, |actors, context| {
-                    let (how, rate) = (context.setup.params().clock, context.setup.params().slew);
-                    let what = match how {
-                        ClockSetting::Step => EventKind::Jumped { by },
-                        ClockSetting::Slew => EventKind::Slewed { by, rate },
-                    };
-                    context.emit(Node::Server(server), what);
-                    actors.service.set_clock(server, by, how, context);
-                });
-                None
-            }
-            FaultKind::SetClock { client, to, by } => {
-                self.with_client(client, observer, |client, context| {
-                    client.set_clock(to, by, context);
-                });
-                None
-            }
-            FaultKind::ServerCrash { server, down } => {
-                self.with(observer, |actors, context| actors.service.stop(server, down, context));
-                down
-            }
-            FaultKind::Failover => {
-                Some(self.with(observer, |actors, context| actors.service.fail_over(context)))
-            }
-            FaultKind::Split { client, length } => {
-                let lives_on = self.with(observer, |actors, context| {
-                    actors.service.split(client, length, context)
-                });
-                if lives_on {
-                    length
-                } else {
-                    // A leader that has lost the others is no help, so its client is as good as cut
-                    // off.
-                    self.inject_now(
-                        FaultKind::Partition { client, server: None, length },
-                        observer,
-                    );
-                    self.inject_now(FaultKind::Failover, observer);
-                    None
-                }
-            }
-        };
-        if let Some(length) = lasts {
-            self.event_queue.schedule(self.now + length, Scheduled::FaultEnds(kind));
-        }
-    }
-
-    fn finish(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
-        match kind {
-            FaultKind::Pause { client, .. } => self.with_client(client, observer, Client::resume),
-            FaultKind::Partition { client, server, .. } => {
-                if self.network.heal(client, server) {
-                    self.with(observer, |_, context| {
-                        context.emit(Node::Client(client), EventKind::Reconnected { server });
-                    });
-                }
-            }
-            FaultKind::ServerCrash { server, .. } => {
-                self.with(observer, |actors, context| actors.service.restart(server, context));
-            }
-            FaultKind::Failover => {
-                self.with(observer, |actors, context| {
-                    actors.service.recover(context);
-                    for write in actors.storage.take_waiting() {
-                        actors.write(write, context);
-                    }
-                });
-            }
-            FaultKind::Split { client, .. } => {
-                self.with(observer, |actors, context| {
-                    actors.service.heal_split_brain(client, context)
-                });
-            }
-            FaultKind::Crash { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. } => {}
-        }
-    }
-
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {
         if !self.network.arrive(&envelope) {
             return;
         }
         let Envelope { from, to, message } = envelope;
+        if self.is_late_write(&message, self.now) {
+            self.note_fault();
+        }
         match (to, from) {
+            (Node::Server(_), _) if self.outages > 0 => {}
             (Node::Client(id), _) => {
                 self.with_client(id, observer, |client, context| {
                     client.receive(from, message, context)
@@ -314,6 +204,13 @@ struct Actors<'a> {
 }
 
 impl Actors<'_> {
+    /// The storage asks the lock service again about the writes that wait.
+    fn retry_writes(&mut self, context: &mut Context) {
+        for write in self.storage.take_waiting() {
+            self.write(write, context);
+        }
+    }
+
     /// The storage decides on a write, or waits until the lock service can tell it what it has to
     /// know.
     fn write(&mut self, write: Write, context: &mut Context) {

@@ -4,12 +4,14 @@
 //! lease. After a failure it unlocks everywhere, and tries again after a random delay. A single
 //! server is a majority of one.
 
+use super::protocol::RenewDeadline;
 use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
+use crate::sim::scenario::Job;
 use crate::sim::service::KeyRules;
 use crate::sim::setup::Setup;
 use crate::sim::time::{Duration, Time};
@@ -46,6 +48,9 @@ pub struct KeyLock {
     answer_timeout: Duration,
     retry: Duration,
     renews: bool,
+    /// Whether it gives up when its lease is over, as `using` of node-redlock does.
+    watches_lease: bool,
+    deadline: RenewDeadline,
     /// Whether it repeats a release until every server has answered.
     insists: bool,
     value: Option<LockValue>,
@@ -55,7 +60,7 @@ pub struct KeyLock {
 
 impl KeyLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, renews: bool, rules: KeyRules, setup: &Setup) -> KeyLock {
+    pub fn new(id: ClientId, job: Job, rules: KeyRules, setup: &Setup) -> KeyLock {
         let ttl = setup.granted_lease();
         KeyLock {
             id,
@@ -66,7 +71,9 @@ impl KeyLock {
             timeout: answer_timeout(rules.timeout, setup),
             answer_timeout: answer_timeout(ANSWER_TIMEOUT, setup),
             retry: setup.params().retry,
-            renews,
+            renews: job.renew,
+            watches_lease: job.leads && setup.params().deadline.is_none(),
+            deadline: RenewDeadline::default(),
             insists: rules.insists,
             value: None,
             round: None,
@@ -83,12 +90,19 @@ impl KeyLock {
     /// Gives the lock back, on all servers.
     pub fn release(&mut self, context: &mut Context) {
         self.renew_at = None;
+        self.deadline.clear();
         self.put(Purpose::Release, context);
+    }
+
+    /// Whether a round of questions is open.
+    pub fn awaits_answer(&self) -> bool {
+        self.round.is_some()
     }
 
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
+        self.deadline.clear();
     }
 
     /// Handles a timer.
@@ -97,8 +111,14 @@ impl KeyLock {
             // A timer that fired during a pause is late, and counts all the same.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
                 self.renew_at = None;
+                self.deadline.start(self.id, context);
                 self.put(Purpose::Renew, context);
                 None
+            }
+            Timer::Deadline if self.deadline.has_passed(context.now) => {
+                self.stop_renewing();
+                self.round = None;
+                Some(LockEvent::Lost { assumed: true })
             }
             Timer::RoundOver(asked) => {
                 let round = self.round.filter(|round| round.asked == asked)?;
@@ -147,7 +167,7 @@ impl KeyLock {
         let good = won >= self.majority && until > context.now;
         match round.purpose {
             Purpose::Acquire if good => {
-                self.schedule_renewal(round.asked + self.ttl / 3, context);
+                self.on_lease(round.asked, context);
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Purpose::Acquire => {
@@ -160,11 +180,12 @@ impl KeyLock {
                 Some(LockEvent::Refused { won, answered, retry_in })
             }
             Purpose::Renew if good => {
-                self.schedule_renewal(round.asked + self.ttl / 3, context);
+                self.on_lease(round.asked, context);
                 Some(LockEvent::Extended { until })
             }
             Purpose::Renew if all_answered && won < self.majority => {
                 self.renew_at = None;
+                self.deadline.clear();
                 Some(LockEvent::Lost { assumed: false })
             }
             Purpose::Renew => {
@@ -177,6 +198,15 @@ impl KeyLock {
                 None
             }
         }
+    }
+
+    /// A request that was sent at `asked` has brought a whole lease.
+    fn on_lease(&mut self, asked: Time, context: &mut Context) {
+        self.deadline.clear();
+        if self.watches_lease {
+            self.deadline.set(self.id, asked + self.validity, context);
+        }
+        self.schedule_renewal(asked + context.setup.params().interval_for(self.ttl), context);
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {

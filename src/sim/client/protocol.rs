@@ -3,6 +3,7 @@
 use super::keys::KeyLock;
 use super::sessions::SessionLock;
 use crate::sim::context::Context;
+use crate::sim::event::Skip;
 use crate::sim::event_queue::Timer;
 use crate::sim::message::Message;
 use crate::sim::node::{ClientId, LockValue, ServerId, Token};
@@ -34,6 +35,8 @@ pub enum LockEvent {
     },
     /// The session ended while the client was waiting.
     SessionEnded,
+    /// The only try has failed, and may have left a session that has to be closed.
+    Declined(Skip),
     Released,
 }
 
@@ -49,9 +52,9 @@ impl LockClient {
     pub fn new(id: ClientId, job: Job, setup: &Setup) -> LockClient {
         match setup.params().profile().protocol {
             Protocol::Sessions(rules) => {
-                LockClient::Sessions(SessionLock::new(id, job.renew, rules, setup))
+                LockClient::Sessions(SessionLock::new(id, job, rules, setup))
             }
-            Protocol::Keys(rules) => LockClient::Keys(KeyLock::new(id, job.renew, rules, setup)),
+            Protocol::Keys(rules) => LockClient::Keys(KeyLock::new(id, job, rules, setup)),
         }
     }
 
@@ -98,5 +101,34 @@ impl LockClient {
             LockClient::Sessions(lock) => lock.on_message(message, context),
             LockClient::Keys(lock) => lock.on_message(from, message, context),
         }
+    }
+}
+
+/// When a holder whose renewals get no answer gives up, if the link sets a `deadline`.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct RenewDeadline(Option<Time>);
+
+impl RenewDeadline {
+    /// A renewal is sent. Its repetitions do not move the deadline.
+    pub fn start(&mut self, client: ClientId, context: &mut Context) {
+        if let (None, Some(deadline)) = (self.0, context.setup.params().deadline) {
+            self.set(client, context.now + deadline, context);
+        }
+    }
+
+    /// The holder gives up at `at`, unless a renewal succeeds before.
+    pub fn set(&mut self, client: ClientId, at: Time, context: &mut Context) {
+        self.0 = Some(at);
+        context.set_timer(client, at, Timer::Deadline);
+    }
+
+    /// A renewal has succeeded, or none is needed any more.
+    pub fn clear(&mut self) {
+        self.0 = None;
+    }
+
+    /// Whether it is time to give up.
+    pub fn has_passed(self, now: Time) -> bool {
+        self.0.is_some_and(|at| at <= now)
     }
 }

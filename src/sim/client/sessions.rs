@@ -1,11 +1,13 @@
 //! The client’s side of a lock with a queue: etcd, ZooKeeper and Chubby.
 
+use super::protocol::RenewDeadline;
 use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
-use crate::sim::event::EventKind;
+use crate::sim::event::{EventKind, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
+use crate::sim::scenario::Job;
 use crate::sim::service::{Connection, SessionRules};
 use crate::sim::setup::Setup;
 use crate::sim::time::{Duration, Time};
@@ -33,6 +35,9 @@ pub struct SessionLock {
     answer_timeout: Duration,
     /// Whether it goes on renewing once it holds the lock. While it waits it always does.
     renews: bool,
+    /// Whether it stays in the queue. Otherwise it leaves at once, as etcd's `TryLock` does.
+    waits: bool,
+    deadline: RenewDeadline,
     stage: SessionState,
     /// The token that came with the place in the queue.
     token: Option<Token>,
@@ -59,13 +64,15 @@ pub struct SessionLock {
 
 impl SessionLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, renews: bool, rules: SessionRules, setup: &Setup) -> SessionLock {
+    pub fn new(id: ClientId, job: Job, rules: SessionRules, setup: &Setup) -> SessionLock {
         SessionLock {
             id,
             rules,
             lease: setup.granted_lease(),
             answer_timeout: answer_timeout(ANSWER_TIMEOUT, setup),
-            renews,
+            renews: job.renew,
+            waits: job.waits,
+            deadline: RenewDeadline::default(),
             stage: SessionState::Asking,
             token: None,
             repeat_at: None,
@@ -97,7 +104,8 @@ impl SessionLock {
             context.emit(Node::Client(self.id), EventKind::Asked);
         }
         self.repeat_at = Some(context.now + self.answer_timeout);
-        context.set_timer(self.id, context.now + self.answer_timeout, Timer::Ask);
+        let timer = if self.waits { Timer::Ask } else { Timer::RoundOver(context.now) };
+        context.set_timer(self.id, context.now + self.answer_timeout, timer);
         self.send(request, context);
     }
 
@@ -114,11 +122,17 @@ impl SessionLock {
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
+        self.deadline.clear();
     }
 
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         let now = context.now;
+        let has_deadline =
+            self.stage == SessionState::Holding && context.setup.params().deadline.is_some();
+        if has_deadline && timer == Timer::Deadline && self.deadline.has_passed(now) {
+            return self.lose(true, context);
+        }
         if self.is_silent(now) {
             return self.disconnect(context);
         }
@@ -141,12 +155,14 @@ impl SessionLock {
                 self.in_doubt = self.stage == SessionState::Holding && is_due;
                 self.in_doubt.then_some(LockEvent::InDoubt)
             }
-            Timer::GiveUp if self.renew_at.is_some() => {
-                if self.given_up_at() <= now {
-                    self.lose(true, context)
-                } else {
-                    None
-                }
+            Timer::RoundOver(_)
+                if self.stage == SessionState::Asking
+                    && self.repeat_at.is_some_and(|at| at <= now) =>
+            {
+                Some(LockEvent::Declined(Skip::Unanswered))
+            }
+            Timer::GiveUp if self.renew_at.is_some() && !has_deadline => {
+                if self.given_up_at() <= now { self.lose(true, context) } else { None }
             }
             _ => None,
         }
@@ -196,6 +212,9 @@ impl SessionLock {
                 }
                 Some(LockEvent::Acquired { token, value: None, until: self.alive_at + self.lease })
             }
+            (Reply::Queued(_), SessionState::Asking) if !self.waits => {
+                Some(LockEvent::Declined(Skip::Refused))
+            }
             (Reply::Queued(token), SessionState::Asking) => {
                 self.stage = SessionState::Queued;
                 self.token = token;
@@ -241,6 +260,7 @@ impl SessionLock {
     /// The service has answered a request sent at `asked`, which prolonged the session.
     fn on_session_alive(&mut self, asked: Time, context: &mut Context) {
         (self.alive_at, self.heard_at) = (asked, context.now);
+        self.deadline.clear();
         if std::mem::take(&mut self.in_doubt) {
             context.emit(Node::Client(self.id), EventKind::BackInTouch);
         }
@@ -330,6 +350,9 @@ impl SessionLock {
     }
 
     fn renew(&mut self, context: &mut Context) {
+        if self.stage == SessionState::Holding {
+            self.deadline.start(self.id, context);
+        }
         if self.reconnect_at.is_some() {
             return;
         }
@@ -339,14 +362,13 @@ impl SessionLock {
         self.send(Request::Renew(LockValue::default()), context);
     }
 
-    /// Plans the next renewal: a third of the lease after the last one, as the clients of etcd
-    /// and ZooKeeper do.
+    /// Plans the next renewal.
     fn schedule_renewal(&mut self, context: &mut Context) {
         if self.stage == SessionState::Holding && !self.renews {
             self.renew_at = None;
             return;
         }
-        let at = (self.alive_at + self.lease / 3).max(context.now);
+        let at = (self.alive_at + context.setup.params().interval_for(self.lease)).max(context.now);
         self.renew_at = Some(at);
         context.set_timer(self.id, at, Timer::Renew);
     }

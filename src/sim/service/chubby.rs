@@ -59,6 +59,8 @@ pub fn profile(params: &Params) -> Profile {
         has_values: false,
         can_check_tokens: params.sequencer == SequencerCheck::Checked,
         library_renews: true,
+        library_releases: true,
+        can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
         handover: params.lockdelay,

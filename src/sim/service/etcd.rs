@@ -19,7 +19,8 @@
 //! - The token is the revision that created the client's key. It is fixed when the client joins
 //!   the queue.
 //! - A new leader gives every lease its full TTL again, and an election timeout on top of it
-//!   (`lessor.Promote`): leases this short have no checkpoints.
+//!   (`lessor.Promote`): checkpoints of leases are off by default. So no lease ends during an
+//!   outage in which the cluster has no leader.
 //! - A client that renews automatically treats its lease as lost one full TTL after the last
 //!   answer. It checks that once a second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
 //!   has a monotonic reading, so a wall clock that is set changes nothing.
@@ -65,6 +66,8 @@ pub fn profile(params: &Params) -> Profile {
         has_values: false,
         can_check_tokens: false,
         library_renews: true,
+        library_releases: true,
+        can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
         handover: SCAN,

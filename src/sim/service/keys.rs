@@ -279,6 +279,25 @@ impl Keys {
         self.key_gone(id, Ended::Forgotten, context);
     }
 
+    /// Deletes a client's key on every server.
+    pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
+        for id in ServerId::first(self.servers.len() as u8) {
+            if self.servers[id.index()].key.is_some_and(|key| key.client == client) {
+                self.key_gone(id, Ended::Revoked, context);
+            }
+        }
+    }
+
+    /// Who has a majority of the keys.
+    pub fn holder(&self) -> Option<ClientId> {
+        self.holder
+    }
+
+    /// Whether a server runs.
+    pub fn is_up(&self, id: ServerId) -> bool {
+        self.servers.get(id.index()).is_some_and(|server| server.down == 0)
+    }
+
     /// A server that died takes part again.
     pub fn restart(&mut self, id: ServerId, context: &mut Context) {
         if let Some(server) = self.servers.get_mut(id.index()).filter(|server| server.down > 0) {
@@ -292,7 +311,9 @@ impl Keys {
 
     fn schedule_check(&self, id: ServerId, context: &mut Context) {
         let server = self.servers.get(id.index());
-        if let Some((server, key)) = server.and_then(|server| Some((server, server.key?))) {
+        if let Some((server, key)) = server.and_then(|server| Some((server, server.key?)))
+            && key.gone != Time::NEVER
+        {
             context.check_lease(id, key.client, server.clock.when(key.gone));
         }
     }

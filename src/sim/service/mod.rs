@@ -153,6 +153,46 @@ impl LockService {
         }
     }
 
+    /// An outage begins or ends. Keys expire by the wall clock all the same.
+    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
+        match self {
+            LockService::Sessions(sessions) => sessions.set_down(is_down, context),
+            LockService::Keys(_) => {}
+        }
+    }
+
+    /// Takes the lock, or the place in the queue, away from a client.
+    pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
+        match self {
+            LockService::Sessions(sessions) => sessions.revoke(client, context),
+            LockService::Keys(keys) => keys.revoke(client, context),
+        }
+    }
+
+    /// Who holds the lock.
+    pub fn holder(&self) -> Option<ClientId> {
+        match self {
+            LockService::Sessions(sessions) => sessions.holding_client(),
+            LockService::Keys(keys) => keys.holder(),
+        }
+    }
+
+    /// Whether the lock is neither held nor held back.
+    pub fn is_free(&self) -> bool {
+        match self {
+            LockService::Sessions(sessions) => sessions.is_free(),
+            LockService::Keys(keys) => keys.holder().is_none(),
+        }
+    }
+
+    /// Whether a server runs.
+    pub fn is_up(&self, server: ServerId) -> bool {
+        match self {
+            LockService::Sessions(_) => true,
+            LockService::Keys(keys) => keys.is_up(server),
+        }
+    }
+
     /// Whether the service says that a client holds the lock with this token, or `None` if nobody
     /// answers.
     pub fn vouches_for(&self, client: ClientId, token: Option<Token>) -> Option<bool> {

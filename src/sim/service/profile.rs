@@ -31,6 +31,10 @@ pub struct Profile {
     /// Whether the usual client library renews a holder's lease by itself, from a thread of its own
     /// that goes on while the client works.
     pub library_renews: bool,
+    /// Whether the usual client releases its lock when it is shut down in good order.
+    pub library_releases: bool,
+    /// Whether a lock can be taken without any expiry.
+    pub can_omit_expiry: bool,
     /// What the service does when it loses its leader or its primary.
     pub failover: Failover,
     /// Whether a server that restarts has forgotten the locks that it gave.

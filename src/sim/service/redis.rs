@@ -15,6 +15,7 @@
 //!   clients that still reach it, until it hears of the new one. Then it forgets them
 //!   (documentation of Sentinel; `min-replicas-to-write` bounds that time).
 //! - A client takes the end of its lease from its wall clock, as node-redlock does (`Date.now`).
+//! - Without `PX`, the key never expires. That is the default of redis-py's `Lock`.
 //! - A server that restarts without having kept its keys on disk has lost them.
 //!
 //! Four variants found in real code, some of them bugs, are options: a token from a counter,
@@ -44,13 +45,18 @@ pub fn profile(params: &Params) -> Profile {
             lag: Some(lag(params)),
         }),
         servers: 1,
-        granted_lease: Duration::from_millis(params.lease.as_millis()),
+        granted_lease: params
+            .lease
+            .finite()
+            .map_or(Duration::FOREVER, |it| Duration::from_millis(it.as_millis())),
         lease_clock: LeaseClock::Wall,
         client_clock: LeaseClock::Wall,
         has_tokens: counts,
         has_values: true,
         can_check_tokens: false,
         library_renews: false,
+        library_releases: true,
+        can_omit_expiry: true,
         failover: Failover::Promotion,
         forgets: true,
         handover: params.retry,
@@ -82,6 +88,11 @@ fn lag(params: &Params) -> Duration {
         | Scenario::Crash
         | Scenario::Partition
         | Scenario::ClockJump
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late
         | Scenario::Custom => params.lag,
     }
 }

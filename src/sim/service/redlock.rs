@@ -42,6 +42,8 @@ pub fn profile(params: &Params) -> Profile {
         has_values: true,
         can_check_tokens: false,
         library_renews: false,
+        library_releases: true,
+        can_omit_expiry: false,
         failover: Failover::Restart,
         forgets: true,
         handover: params.retry,

@@ -5,6 +5,7 @@ use crate::sim::choice::ClockSetting;
 use crate::sim::clock::Clock;
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
+use crate::sim::event_queue::Scheduled;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId, Token};
 use crate::sim::time::{Duration, Time};
@@ -43,6 +44,8 @@ pub struct Sessions {
     watches: Vec<(ClientId, ClientId)>,
     /// How many elections are going on.
     elections: u8,
+    /// Whether an outage keeps the service from having a leader.
+    is_down: bool,
     /// Requests that came while there was no leader.
     unheard: Vec<(ClientId, Request, Time)>,
 }
@@ -59,6 +62,7 @@ impl Sessions {
             held_back: None,
             watches: Vec::new(),
             elections: 0,
+            is_down: false,
             unheard: Vec::new(),
         }
     }
@@ -101,7 +105,7 @@ impl Sessions {
     /// Ends a client's session if it is over, and the delay of the lock. Without a leader nothing
     /// ends.
     pub fn check(&mut self, client: ClientId, context: &mut Context) {
-        if self.elections > 0 {
+        if !self.has_leader() {
             return;
         }
         let now = self.clock.shows(context.now);
@@ -157,6 +161,38 @@ impl Sessions {
             return;
         }
         context.emit(SERVICE, EventKind::LeaderElected);
+        self.take_office(context);
+    }
+
+    /// An outage begins or ends. It ends like an election.
+    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
+        self.is_down = is_down;
+        self.take_office(context);
+    }
+
+    /// Kills a client's session.
+    pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
+        self.remove(client, Ended::Revoked, context);
+    }
+
+    /// Who holds the lock.
+    pub fn holding_client(&self) -> Option<ClientId> {
+        self.holder().map(|session| session.client)
+    }
+
+    /// Whether the next client that asks gets the lock.
+    pub fn is_free(&self) -> bool {
+        self.queue.is_empty() && self.held_back.is_none()
+    }
+
+    fn has_leader(&self) -> bool {
+        self.elections == 0 && !self.is_down
+    }
+
+    fn take_office(&mut self, context: &mut Context) {
+        if !self.has_leader() {
+            return;
+        }
         for index in 0..self.queue.len() {
             let client = self.queue[index].client;
             self.extend(client, self.rules.election_bonus, context);
@@ -170,7 +206,7 @@ impl Sessions {
     /// Whether a client holds the lock with this token. Without a leader nobody can tell.
     pub fn vouches_for(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
         let holds = |place: &Session| place.client == client && place.token == token;
-        (self.elections == 0).then(|| self.holder().is_some_and(holds))
+        self.has_leader().then(|| self.holder().is_some_and(holds))
     }
 
     fn holder(&self) -> Option<&Session> {
@@ -271,7 +307,9 @@ impl Sessions {
 
     fn schedule_end_of_delay(&self, context: &mut Context) {
         if let Some(until) = self.held_back {
-            context.check_lease(ServerId::FIRST, ClientId::A, self.clock.when(until));
+            context
+                .event_queue
+                .schedule(self.clock.when(until).max(context.now), Scheduled::LockDelayCheck);
         }
     }
 
@@ -291,7 +329,7 @@ impl Sessions {
         }
         let before = index.checked_sub(1).and_then(|before| self.queue.get(before));
         if let Some(before) =
-            before.filter(|_| why == Ended::Expired && self.rules.watch_outlives_session)
+            before.filter(|_| why != Ended::Released && self.rules.watch_outlives_session)
         {
             self.watches.push((client, before.client));
         }
@@ -304,7 +342,7 @@ impl Sessions {
     /// Gives the lock to the next client, now or after the lock-delay.
     fn pass_on(&mut self, why: Ended, context: &mut Context) {
         let delay = self.rules.lock_delay;
-        if why == Ended::Expired && !delay.is_zero() {
+        if why != Ended::Released && !delay.is_zero() {
             let until = self.clock.shows(context.now) + delay;
             self.held_back = Some(until);
             context.emit(SERVICE, EventKind::HeldBack { until: self.clock.when(until) });

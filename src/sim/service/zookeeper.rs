@@ -67,6 +67,8 @@ pub fn profile(params: &Params) -> Profile {
         has_values: false,
         can_check_tokens: false,
         library_renews: true,
+        library_releases: true,
+        can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
         handover: params.tick,

@@ -6,18 +6,17 @@
 use std::hash::{Hash, Hasher};
 
 use super::World;
-use crate::sim::choice::ClockSetting;
-use crate::sim::context::AFTERMATH;
+use crate::sim::choice::{ClockSetting, Workload};
 use crate::sim::event::Observer;
 use crate::sim::event_queue::Scheduled;
 use crate::sim::fault::{FaultKind, Route};
 use crate::sim::message::{Envelope, Message};
-use crate::sim::node::{Attempt, ClientId, Node};
+use crate::sim::node::{ClientId, Node, ServerId};
 use crate::sim::time::{Duration, Time};
 
 /// Only a model checker needs this, to tell worlds apart. Two worlds are the same if they go on in
 /// the same way, however they came about. The setup is left out, because it does not change during
-/// a run. So is the time at which the run is cut off, ten minutes after the last fault: it makes a
+/// a run. So are the limits at which the run is cut short. They make a
 /// difference only to runs that do not come to an end.
 impl Hash for World {
     fn hash<H: Hasher>(&self, state: &mut H) {
@@ -32,9 +31,14 @@ impl Hash for World {
             storage,
             clients,
             attempts,
+            schedule,
+            outages,
+            steps: _,
         } = self;
         (now, event_queue, faults, network, random, service, storage, clients, attempts)
             .hash(state);
+        let repeats = self.setup.params().workload != Workload::Update;
+        (schedule, outages, faults.last.filter(|_| repeats)).hash(state);
     }
 }
 
@@ -51,7 +55,10 @@ impl World {
         self.setup.params().latency.is_zero()
             || self.faults.are_to_come()
             || self.event_queue.has_next(|what| match *what {
-                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => true,
+                Scheduled::FaultBegins(_)
+                | Scheduled::FaultEnds(_)
+                | Scheduled::PeriodBegins(_) => true,
+                Scheduled::LockDelayCheck => is(Node::Server(ServerId::FIRST)),
                 Scheduled::Arrives(envelope) => is(envelope.from) || is(envelope.to),
                 Scheduled::LeaseCheck(server, _) => is(Node::Server(server)),
                 Scheduled::ClientTimer(client, _) => is(Node::Client(client)),
@@ -68,12 +75,13 @@ impl World {
         self.setup.params().clock == ClockSetting::Step
     }
 
-    /// The clients that have decided to write and have not done so, each with its attempt.
-    pub fn about_to_write(&self) -> impl Iterator<Item = (ClientId, Attempt)> {
-        let clients = self.setup.clients().zip(&self.clients);
-        clients
-            .filter(|(_, client)| client.is_about_to_write())
-            .map(|(id, _)| (id, self.attempts[id.index()]))
+    /// The clients that have decided to write and have not done so, each with the number of that
+    /// write.
+    pub fn about_to_write(&self) -> impl Iterator<Item = (ClientId, u32)> {
+        self.setup
+            .clients()
+            .zip(&self.clients)
+            .filter_map(|(id, client)| Some((id, client.pending_write()?)))
     }
 
     /// Whether a client is in the midst of its work, so that it matters when exactly it is stopped.
@@ -98,7 +106,7 @@ impl World {
     /// on as if the fault lasted for as long as `kind` says.
     pub fn inject(&mut self, at: Time, kind: FaultKind, observer: &mut dyn Observer) {
         self.now = at;
-        self.faults.horizon = self.faults.horizon.max(at + AFTERMATH);
+        self.faults.extend_horizon(at);
         self.inject_now(kind, observer);
     }
 
@@ -108,7 +116,9 @@ impl World {
     pub fn end_of(&self, begun: Time, kind: FaultKind) -> Option<Time> {
         match kind {
             FaultKind::Pause { length, .. }
+            | FaultKind::Outage { length }
             | FaultKind::Partition { length: Some(length), .. }
+            | FaultKind::Hang { length: Some(length), .. }
             | FaultKind::Split { length: Some(length), .. } => Some(begun + length),
             FaultKind::ServerCrash { down, .. } => down.map(|down| begun + down),
             FaultKind::Delay { client, route: Route::ToStorage, by: Some(_) } => {
@@ -116,7 +126,10 @@ impl World {
             }
             FaultKind::Delay { .. }
             | FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Partition { length: None, .. }
+            | FaultKind::Hang { length: None, .. }
             | FaultKind::Split { length: None, .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -133,19 +146,23 @@ impl World {
                 self.event_queue.move_to(end, to, |what| is_write(client, what));
             }
             FaultKind::Pause { .. }
+            | FaultKind::Outage { .. }
             | FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Delay { .. }
             | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }
             | FaultKind::Failover
+            | FaultKind::Hang { .. }
             | FaultKind::Split { .. } => {
                 self.event_queue.move_to(end, to, |what| *what == Scheduled::FaultEnds(kind));
             }
         }
         let length = kind.length().saturating_sub(end.since(to));
-        self.faults.horizon = self.faults.horizon.max(begun + length + AFTERMATH);
+        self.faults.extend_horizon(begun + length);
         length
     }
 }
@@ -160,6 +177,8 @@ fn is_write(client: ClientId, what: &Scheduled) -> bool {
         | Scheduled::FaultBegins(_)
         | Scheduled::FaultEnds(_)
         | Scheduled::LeaseCheck(..)
+        | Scheduled::LockDelayCheck
+        | Scheduled::PeriodBegins(_)
         | Scheduled::ClientTimer(..) => false,
     }
 }

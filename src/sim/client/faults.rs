@@ -1,0 +1,117 @@
+//! What faults do to a client.
+
+use super::{Client, Input, Phase};
+use crate::sim::choice::ClockSetting;
+use crate::sim::context::Context;
+use crate::sim::event::EventKind;
+use crate::sim::fault::Direction;
+use crate::sim::node::Node;
+use crate::sim::service::LeaseClock;
+use crate::sim::time::Duration;
+
+impl Client {
+    /// The client stops doing anything.
+    pub fn pause(&mut self, length: Duration, context: &mut Context) {
+        if self.is_over() {
+            return;
+        }
+        self.pauses += 1;
+        if self.pauses > 1 {
+            return;
+        }
+        context.emit(Node::Client(self.id), EventKind::Paused { length });
+        if let Phase::Working { ends } = self.phase {
+            self.phase = Phase::Suspended { left: ends.since(context.now) };
+        }
+    }
+
+    /// A pause is over. What came in meanwhile is handled in the order in which it came.
+    pub fn resume(&mut self, context: &mut Context) {
+        if self.is_over() {
+            return;
+        }
+        self.pauses = self.pauses.saturating_sub(1);
+        if self.pauses > 0 {
+            return;
+        }
+        context.emit(Node::Client(self.id), EventKind::Woke);
+        if let Phase::Suspended { left } = self.phase {
+            self.work(left, context);
+        }
+        for input in std::mem::take(&mut self.deferred) {
+            self.take(input, context);
+        }
+    }
+
+    /// The client dies. What it has sent is on its way and arrives.
+    pub fn crash(&mut self, context: &mut Context) {
+        if !self.is_over() {
+            self.phase = Phase::Dead;
+            context.emit(Node::Client(self.id), EventKind::Crashed);
+        }
+    }
+
+    /// The clock of its machine is set. A monotonic clock changes only if that is done little by
+    /// little.
+    pub fn set_clock(&mut self, to: Direction, by: Duration, context: &mut Context) {
+        if self.is_over() {
+            return;
+        }
+        let params = context.setup.params();
+        let rate = (params.clock == ClockSetting::Slew).then_some(params.slew);
+        let notices = rate.is_some() || params.profile().client_clock == LeaseClock::Wall;
+        context.emit(Node::Client(self.id), EventKind::ClockSet { to, by, rate });
+        if notices {
+            self.clock.set(context.now, to, by, rate);
+            self.schedule_clock_check(context);
+        }
+    }
+
+    /// Its work stands still from now on.
+    pub fn hang(&mut self, context: &mut Context) {
+        self.hangs += 1;
+        if let Phase::Working { ends } = self.phase {
+            self.work(ends.since(context.now), context);
+        }
+    }
+
+    /// A hang is over.
+    pub fn end_hang(&mut self, context: &mut Context) {
+        self.hangs = self.hangs.saturating_sub(1);
+        self.take(Input::HangOver, context);
+    }
+
+    pub(super) fn recover(&mut self, context: &mut Context) {
+        if let (Phase::Hung { left }, 0) = (self.phase, self.hangs) {
+            context.emit(Node::Client(self.id), EventKind::Recovered);
+            self.work(left, context);
+            self.stop_if_lease_over(context);
+        }
+    }
+
+    /// It is told to shut down. A frozen client handles that when it wakes up, as with a signal.
+    pub fn stop(&mut self, context: &mut Context) {
+        self.take(Input::Stop, context);
+    }
+
+    pub(super) fn shut_down(&mut self, context: &mut Context) {
+        if std::mem::replace(&mut self.is_stopping, true) {
+            return;
+        }
+        let releases = context.setup.params().releases_at_shutdown();
+        context.emit(Node::Client(self.id), EventKind::Stopped { releases });
+        match self.phase {
+            _ if !releases => self.phase = Phase::Dead,
+            Phase::Idle | Phase::StartingOver { .. } => self.on_released(context),
+            Phase::Releasing | Phase::Draining | Phase::Done | Phase::Dead => {}
+            Phase::Writing => self.phase = Phase::Draining,
+            Phase::Waiting
+            | Phase::Reading
+            | Phase::Working { .. }
+            | Phase::Suspended { .. }
+            | Phase::Hung { .. }
+            | Phase::AboutToWrite
+            | Phase::Lingering => self.release(context),
+        }
+    }
+}

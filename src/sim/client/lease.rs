@@ -1,0 +1,142 @@
+//! What a client makes of the news about its lock.
+
+use super::protocol::LockEvent;
+use super::{Client, Hold, Phase};
+use crate::sim::context::Context;
+use crate::sim::event::{EventKind, GaveUp, Skip};
+use crate::sim::event_queue::Timer;
+use crate::sim::fault::Anchor;
+use crate::sim::node::Node;
+use crate::sim::time::Time;
+
+impl Client {
+    pub(super) fn on_lock_event(&mut self, lock_event: Option<LockEvent>, context: &mut Context) {
+        let me = Node::Client(self.id);
+        match lock_event {
+            None => {}
+            Some(LockEvent::Acquired { token, value, until }) => {
+                let end = self.clock.lease_end(context.now, until);
+                let (promise_over, look_at, lost) = (false, None, false);
+                self.hold = Some(Hold {
+                    token,
+                    value,
+                    until,
+                    promise_over,
+                    end,
+                    look_at,
+                    lost,
+                    since: context.now,
+                });
+                context.emit(me, EventKind::Acquired { token, value, until });
+                context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
+                self.schedule_clock_check(context);
+                context.reach(self.id, Anchor::Acquired);
+                self.begin_work(context);
+            }
+            Some(LockEvent::Extended { until }) => {
+                if let Some(hold) = &mut self.hold {
+                    hold.until = until;
+                    hold.promise_over = false;
+                    hold.end = self.clock.lease_end(context.now, until);
+                    context.emit(me, EventKind::Extended { until });
+                    context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
+                    self.schedule_clock_check(context);
+                }
+            }
+            Some(LockEvent::Refused { answered, .. }) if !self.job.waits => {
+                self.skip(if answered == 0 { Skip::Unanswered } else { Skip::Refused }, context);
+                self.phase = Phase::Idle;
+            }
+            Some(LockEvent::Declined(why)) => {
+                self.skip(why, context);
+                self.release(context);
+            }
+            Some(LockEvent::Refused { won, answered, retry_in }) => {
+                context.emit(me, EventKind::Refused { won, answered, retry_in });
+                context.set_timer(self.id, context.now + retry_in, Timer::Ask);
+            }
+            Some(LockEvent::InDoubt) => {
+                context.emit(me, EventKind::InDoubt);
+                if self.job.abort_on_lease_loss && self.is_working() {
+                    self.give_up(GaveUp::InDoubt, context);
+                }
+            }
+            Some(LockEvent::Lost { assumed }) => {
+                if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
+                    hold.lost = true;
+                    context.emit(
+                        me,
+                        EventKind::LearnedLoss {
+                            heeded: self.job.heeds_library
+                                && !matches!(self.phase, Phase::Hung { .. }),
+                            assumed,
+                        },
+                    );
+                }
+                self.stop_if_lease_over(context);
+            }
+            Some(LockEvent::SessionEnded) if self.restarts_left > 0 || self.job.leads => {
+                self.give_up(GaveUp::SessionEnded, context);
+            }
+            Some(LockEvent::SessionEnded) => {
+                context.emit(me, EventKind::GaveUp { why: GaveUp::SessionEnded });
+                self.phase = Phase::Done;
+            }
+            Some(LockEvent::Released) => self.on_released(context),
+        }
+    }
+
+    /// Notes that the promise is over, if it is, and was not before. That is a fact about the
+    /// client and nothing it does, so it does not matter whether the client is awake.
+    pub(super) fn note_end_of_promise(&mut self, context: &mut Context) -> bool {
+        let releasing = matches!(self.phase, Phase::Releasing | Phase::Idle | Phase::Done);
+        let ended =
+            |hold: &&mut Hold| !releasing && !hold.promise_over && hold.until <= context.now;
+        let Some(hold) = self.hold.as_mut().filter(ended) else {
+            return false;
+        };
+        hold.promise_over = true;
+        context.emit(Node::Client(self.id), EventKind::PromiseOver);
+        true
+    }
+
+    /// Whether the client has heard that its lock is lost, or its own clock shows that its lease is
+    /// over.
+    pub(super) fn considers_lease_over(&self, now: Time) -> bool {
+        self.hold.is_some_and(|hold| hold.lost || self.clock.has_come(hold.end, now))
+    }
+
+    /// Stops working if the client is to obey and knows that it may not rely on the lock.
+    pub(super) fn stop_if_lease_over(&mut self, context: &mut Context) {
+        if self.job.heeds_library && self.is_working() {
+            let is_over = match self.job.abort_on_lease_loss {
+                true => self.considers_lease_over(context.now),
+                false => self.hold.is_some_and(|hold| hold.lost),
+            };
+            if is_over {
+                self.give_up(GaveUp::Obeyed, context);
+            } else {
+                self.schedule_clock_check(context);
+            }
+        }
+    }
+
+    /// Plans when a client that obeys looks at its clock, if that was set. Otherwise the timer for
+    /// the end of the promise is enough.
+    pub(super) fn schedule_clock_check(&mut self, context: &mut Context) {
+        let (clock, now) = (self.clock, context.now);
+        if let Some(hold) =
+            self.hold.as_mut().filter(|_| self.job.abort_on_lease_loss && clock.was_set())
+        {
+            let at = clock.when(hold.end, now);
+            hold.look_at = Some(at);
+            context.set_timer(self.id, at, Timer::LeaseOver);
+        }
+    }
+
+    /// Whether bad news can still stop it. A leader has more to write after a write.
+    fn is_working(&self) -> bool {
+        matches!(self.phase, Phase::Reading | Phase::Working { .. })
+            || self.job.leads && self.phase == Phase::Writing
+    }
+}

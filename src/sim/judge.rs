@@ -1,0 +1,224 @@
+//! Judges a run from its events: what is stored, and what went wrong.
+
+use super::choice::Workload;
+use super::event::{Event, EventKind, GaveUp, Observer, Refusal, Write};
+use super::liveness::Liveness;
+use super::node::{ClientId, Token, Version};
+use super::outcome::{Guarantee, Outcome, RunEnd};
+use super::time::{Duration, Time};
+
+/// What the judge knows of a client.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+struct ClientState {
+    asked: Option<Time>,
+    token: Option<Token>,
+    believes: bool,
+    promised: bool,
+    holds: bool,
+    dead: bool,
+    /// Which holder of the lock it was, counted from 1.
+    turn: u32,
+}
+
+/// Watches a run and judges it. Needs no memory of the events.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Judge {
+    now: Time,
+    clients: [ClientState; ClientId::MOST],
+    turns: u32,
+    liveness: Liveness,
+    is_token_reused: bool,
+    version: Version,
+    /// Which holder wrote the value that is stored now, counted from 1.
+    stored_turn: u32,
+    /// How long those who got the lock had waited for it, in the order in which they did.
+    waits: [Option<(ClientId, Duration)>; ClientId::MOST],
+    /// The rest of what is known.
+    outcome: Outcome,
+}
+
+impl Judge {
+    /// The outcome of the run that was watched, if it ended like this.
+    pub fn conclude(mut self, end: RunEnd) -> Outcome {
+        self.advance(end.at);
+        self.outcome.waits = self.waits.into_iter().flatten().collect();
+        self.outcome.ending = end.ending;
+        self.outcome.idle = self.liveness.longest_idle(end.at);
+        self.outcome.missed = self.liveness.done.missing_before(end.open_period);
+        // A standby that has lost its session queues again.
+        if end.workload != Workload::Update {
+            self.outcome.dropped.clear();
+        }
+        self.outcome.waiting = end.waiting;
+        self.outcome.unfinished = end.unfinished;
+        self.outcome.is_guarded = match end.guarantee {
+            Guarantee::None => false,
+            Guarantee::WithUniqueTokens => !self.is_token_reused,
+            Guarantee::Always => true,
+        };
+        self.outcome
+    }
+
+    /// The facts so far, except for the waits, and for those about the end of the run.
+    pub fn so_far(&self) -> &Outcome {
+        &self.outcome
+    }
+
+    /// Whether several clients believe now that they hold the lock, whether several may rely on
+    /// it, and whether one that is dead holds it.
+    pub(super) fn present_overlaps(&self) -> [bool; 3] {
+        let count =
+            |is: fn(&ClientState) -> bool| self.clients.iter().filter(|client| is(client)).count();
+        [
+            count(|client| client.believes) > 1,
+            count(|client| client.promised) > 1,
+            count(|client| client.holds && client.dead) > 0,
+        ]
+    }
+
+    /// Who wrote the value that is stored now.
+    pub fn stored(&self) -> Option<ClientId> {
+        self.outcome.stored
+    }
+
+    /// The version of the value that is stored now.
+    pub fn version(&self) -> Version {
+        self.version
+    }
+
+    /// Whether a write that arrives now from this client would be late.
+    pub fn is_late(&self, client: ClientId) -> bool {
+        let standing = self.clients[client.index()];
+        !standing.promised && !standing.holds
+    }
+
+    /// Whether a client holds the lock now according to the service.
+    pub fn holds(&self, client: ClientId) -> bool {
+        self.clients[client.index()].holds
+    }
+
+    /// Whether a client believes now that it holds the lock.
+    pub fn believes(&self, client: ClientId) -> bool {
+        self.clients[client.index()].believes
+    }
+
+    /// Whether a client is entitled now to rely on the lock.
+    pub fn may_rely(&self, client: ClientId) -> bool {
+        self.clients[client.index()].promised
+    }
+
+    /// Whether the stored value is that of a later holder than this client. Nobody is later than a
+    /// client that never held the lock.
+    pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
+        let mine = self.clients[client.index()].turn;
+        mine > 0 && self.stored_turn > mine
+    }
+
+    /// Whether an accepted write that arrives now from this client would be late and replace the
+    /// value of a later holder.
+    pub(crate) fn overwrites(&self, client: ClientId) -> bool {
+        self.is_late(client) && self.is_superseded(client)
+    }
+
+    fn advance(&mut self, to: Time) {
+        let passed = to.since(self.now);
+        self.now = to;
+        if passed.is_zero() {
+            return;
+        }
+        let [overlap, double, held_by_dead] = self.present_overlaps();
+        for (holds, length) in [
+            (overlap, &mut self.outcome.belief_overlap),
+            (double, &mut self.outcome.lease_overlap),
+            (held_by_dead, &mut self.outcome.held_by_dead),
+        ] {
+            if holds {
+                *length += passed;
+            }
+        }
+    }
+
+    fn accept(&mut self, write: Write, version: Version) {
+        self.outcome.accepted += 1;
+        if let Some(period) = write.period {
+            self.outcome.duplicates += u32::from(!self.liveness.done.insert(period));
+        } else if write.base < self.version {
+            self.outcome.lost_updates += 1;
+        }
+        if self.is_late(write.client) {
+            self.outcome.late_accepted += 1;
+        }
+        if write.period.is_none() && self.overwrites(write.client) {
+            self.outcome.overwritten += 1;
+        }
+        self.outcome.stored = Some(write.client);
+        self.stored_turn = self.clients[write.client.index()].turn;
+        self.version = version;
+    }
+
+    fn reject(&mut self, write: Write, why: Refusal) {
+        self.outcome.rejected += 1;
+        self.outcome.deduplicated += u32::from(why == Refusal::Duplicate);
+        if self.is_late(write.client) {
+            self.outcome.late_rejected += 1;
+        } else {
+            self.outcome.conflicts += 1;
+        }
+    }
+}
+
+impl Observer for Judge {
+    fn observe(&mut self, event: Event) {
+        self.advance(event.at);
+        if let Some(id) = event.client() {
+            if let EventKind::Acquired { token: token @ Some(_), .. } = event.kind {
+                self.is_token_reused |= self.clients.iter().any(|other| other.token == token);
+                self.clients[id.index()].token = token;
+            }
+            let client = &mut self.clients[id.index()];
+            client.believes &= !event.kind.ends_belief();
+            client.promised &= !event.kind.ends_promise();
+            match event.kind {
+                EventKind::Asked => {
+                    client.asked.get_or_insert(event.at);
+                }
+                EventKind::Acquired { until, .. } => {
+                    client.believes = true;
+                    client.promised = until > event.at;
+                    let wait = event.at.since(client.asked.unwrap_or(event.at));
+                    let is_own = |place: &&mut Option<(ClientId, Duration)>| {
+                        place.is_none_or(|(other, _)| other == id)
+                    };
+                    if let Some(place) = self.waits.iter_mut().find(is_own) {
+                        place.get_or_insert((id, wait));
+                    }
+                }
+                EventKind::Extended { until } => client.promised = until > event.at,
+                EventKind::Crashed | EventKind::Stopped { releases: false } => client.dead = true,
+                EventKind::GaveUp { why: GaveUp::Resigned } => {
+                    self.outcome.stepdowns += u32::from(client.holds)
+                }
+                EventKind::StartedOver | EventKind::Due { .. } => {
+                    client.asked = None;
+                    self.outcome.dropped.retain(|dropped| *dropped != id);
+                }
+                EventKind::GaveUp { why: GaveUp::SessionEnded } => self.outcome.dropped.push(id),
+                _ => {}
+            }
+        }
+        match event.kind {
+            EventKind::Granted { client, .. } => {
+                self.turns += 1;
+                let standing = &mut self.clients[client.index()];
+                standing.holds = true;
+                standing.turn = self.turns;
+            }
+            EventKind::Remembered { client } => self.clients[client.index()].holds = true,
+            EventKind::Ended { client, .. } => self.clients[client.index()].holds = false,
+            EventKind::WriteAccepted { write, version } => self.accept(write, version),
+            EventKind::WriteRejected { write, why } => self.reject(write, why),
+            _ => {}
+        }
+        self.liveness.observe(&event);
+    }
+}

@@ -1,0 +1,45 @@
+//! Leaves out hours of futile tries, so that a lease of a day takes few steps.
+
+use super::World;
+use crate::sim::context::AFTERMATH;
+use crate::sim::event::{EventKind, Observer};
+use crate::sim::event_queue::{Scheduled, Timer};
+use crate::sim::node::{ClientId, Node};
+use crate::sim::time::{Duration, Time};
+
+/// How long tries are simulated at each end of a stretch that is left out.
+const MARGIN: Duration = Duration::from_secs(30);
+
+impl World {
+    /// Lets a client ask for the lock, or moves its try to shortly before anything can change.
+    pub(super) fn poll(&mut self, id: ClientId, observer: &mut dyn Observer) {
+        let futile = self.futile_until(id);
+        self.with_client(id, observer, |client, context| match futile {
+            Some(until) => {
+                context.emit(Node::Client(id), EventKind::KeepsAsking { until });
+                context.set_timer(id, until, Timer::Ask);
+            }
+            None => client.wake_for(Timer::Ask, context),
+        });
+    }
+
+    fn futile_until(&self, id: ClientId) -> Option<Time> {
+        let polls = |id: ClientId| self.clients[id.index()].polls();
+        let since = self.setup.params().start_of(id).max(self.faults.last.unwrap_or_default());
+        if self.now < since + MARGIN || !polls(id) || polls(self.service.holder()?) {
+            return None;
+        }
+        let change = self.event_queue.time_of(|what| match *what {
+            Scheduled::ClientTimer(client, _) => !polls(client),
+            Scheduled::Arrives(envelope) => ![envelope.from, envelope.to]
+                .into_iter()
+                .any(|end| matches!(end, Node::Client(it) if polls(it))),
+            Scheduled::FaultBegins(_)
+            | Scheduled::FaultEnds(_)
+            | Scheduled::LeaseCheck(..)
+            | Scheduled::LockDelayCheck
+            | Scheduled::PeriodBegins(_) => true,
+        })?;
+        (change > self.now + AFTERMATH).then(|| change - MARGIN)
+    }
+}
