@@ -47,7 +47,7 @@ pub fn Compare(page: Page) -> impl IntoView {
     };
     view! {
         <fieldset class="offers">
-            <legend>"Below stands the same run"</legend>
+            <legend>"Compare with the same run"</legend>
             <Offer is_shown=move || shown.get() == Some(Against::Check) on_press=move || show(Against::Check)>
                 {move || check_name(&page.query.get())}
             </Offer>

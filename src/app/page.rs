@@ -31,8 +31,6 @@ pub struct Page {
     pub player: Player,
     /// The width of the picture, in pixels.
     pub width: RwSignal<f64>,
-    /// Whether each of several lock servers has a lane of its own.
-    pub shows_servers: RwSignal<bool>,
     /// The end that is being pulled.
     pub held: RwSignal<Option<Held>>,
     /// What is open below the picture, besides the steps.
@@ -123,7 +121,7 @@ impl Page {
             let ((setup, other), before) = (setups.get(), before.map(Arc::as_ref));
             Scene { other: other.map(Run::of), place, ..Scene::new(setup, before) }
         });
-        let (width, shows_servers) = (RwSignal::new(FIRST_WIDTH), RwSignal::new(false));
+        let width = RwSignal::new(FIRST_WIDTH);
         let holds_axis = RwSignal::new(false);
         let axis = derived(move |before: Option<&Arc<TimeAxis>>| match before {
             Some(before) if holds_axis.get() => before.as_ref().clone(),
@@ -146,7 +144,6 @@ impl Page {
                 moment: moment.as_ref(),
                 has_handles: place == Place::Page && panel.get() != Some(Panel::Faults),
                 held: held.as_ref(),
-                shows_servers: shows_servers.get(),
                 difference: difference.get(),
             });
             Sight { picture, moment }
@@ -158,7 +155,6 @@ impl Page {
             scene,
             player,
             width,
-            shows_servers,
             held,
             panel,
             holds_axis,

@@ -31,7 +31,7 @@ fn Short(page: Page) -> impl IntoView {
     };
     view! {
         <p class="tale">
-            <span class="roomy">"Program "</span>
+            <span class="roomy">"Client "</span>
             "A has a lease of "
             <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
@@ -112,7 +112,7 @@ pub fn OwnLock(page: Page) -> impl IntoView {
                 fallback=move || view! { <span class="w"><Length page key=&schema::PAUSE label />"."</span> }
             >
                 <span class="w"><Length page key=&schema::WORK label />"."</span>
-                " My program can freeze for "
+                " My client can freeze for "
                 <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, in seconds" />"."</span>
             </Show>
             " My storage "

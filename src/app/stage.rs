@@ -6,8 +6,8 @@ use leptos::prelude::*;
 use super::browser;
 use super::canvas::Canvas;
 use super::handles::Handle;
-use super::page::{Change, Page};
-use crate::show::{BeatKind, HandleKind, Place};
+use super::page::Page;
+use crate::show::{BeatKind, HandleKind};
 
 /// The widths for which there is a picture before the program, in pixels.
 #[cfg(feature = "ssr")]
@@ -44,61 +44,7 @@ pub fn Stage(page: Page) -> impl IntoView {
             }}
             <Handle page stage kind=HandleKind::Lease />
             <Handle page stage kind=HandleKind::Pause />
-            <ServersButton page />
-            <RemedyButton page />
         </div>
-    }
-}
-
-/// Shows each server of Redlock, or all as one.
-#[component]
-fn ServersButton(page: Page) -> impl IntoView {
-    // Beside another run there is no room for them.
-    let servers = move || {
-        let scene = page.scene.get();
-        scene.run.servers().filter(|_| scene.other.is_none() && scene.place != Place::Beside)
-    };
-    let style = move || {
-        let lanes = &page.sight.get().picture.lanes;
-        match lanes.lock {
-            // On a phone, the names stand above the lanes, and the button right of them.
-            Some(lane) if lanes.sizes.has_names_above() => {
-                format!("right: 0; top: {}px", (lane.top - 25.0) as i32)
-            }
-            Some(lane) => format!("top: {}px", (lane.bottom() + 1.0) as i32),
-            None => "top: 0".into(),
-        }
-    };
-    let says = move || match page.shows_servers.get() {
-        true => "Show as one".to_string(),
-        false => format!("Show all {}", servers().unwrap_or_default()),
-    };
-    let press = move |_| page.shows_servers.update(|shows| *shows = !*shows);
-    view! {
-        <button class="servers" style=style hidden=move || servers().is_none() on:click=press>{says}</button>
-    }
-}
-
-/// Makes clients show their token when they read, too. It is there if data is lost although tokens
-/// are on.
-#[component]
-fn RemedyButton(page: Page) -> impl IntoView {
-    let remedy = move || page.sight.get().picture.remedy;
-    let style = move || match remedy() {
-        Some((x, y, _)) => format!("left: {}px; top: {}px", x as i32, y as i32 - 12),
-        None => String::new(),
-    };
-    let press = move |_| page.change(Change::Step, |params| params.fence_reads = true);
-    view! {
-        <button
-            class="servers remedy"
-            title="Then the storage knows B’s token as soon as B reads."
-            style=style
-            hidden=move || remedy().is_none()
-            on:click=press
-        >
-            {move || remedy().map_or("", |(.., says)| says)}
-        </button>
     }
 }
 
@@ -121,7 +67,7 @@ pub fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
 /// The picture in several widths, of which the style sheet shows one, until the program is there.
 #[cfg(feature = "ssr")]
 fn stills(page: Page) -> impl IntoView {
-    use crate::show::svg;
+    use crate::show::{Place, svg};
 
     let (scene, question) = (page.scene.get_untracked(), page.question());
     let label = page.spoken();

@@ -46,6 +46,10 @@ impl TimeAxis {
         });
         let shortest = shortest.fold(9.0, f64::min).max(0.4);
         let needed = if width < 500.0 { 10.0 } else { 14.0 } / shortest;
+        // The order of a read and a write can decide the run, so their arrows must stand apart.
+        let race = runs.iter().filter_map(|run| run.closest_race()).min();
+        let apart = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
+        let needed = race.map_or(needed, |race| apart(race).max(needed));
         if room / end >= needed {
             return TimeAxis::with_tears(&[], room / end, width);
         }

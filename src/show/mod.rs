@@ -9,6 +9,7 @@
 mod axis;
 pub mod export;
 pub mod ink;
+pub mod lesson;
 mod losses;
 mod metrics;
 mod next;

@@ -36,6 +36,14 @@ pub(crate) fn owners(clients: &[ClientId]) -> String {
     list(&clients.iter().map(|client| format!("{client}’s")).collect::<Vec<String>>())
 }
 
+/// What a file has in it: "A’s line", "three lines".
+pub(crate) fn lines(parts: &[ClientId]) -> String {
+    match parts {
+        [one] => format!("{one}’s line"),
+        many => format!("{} lines", number(many.len())),
+    }
+}
+
 /// That some clients are left without the lock. The service may have granted it unnoticed.
 pub fn never_get_the_lock(run: &Run, who: &[ClientId]) -> String {
     let what = if run.tries().any(|it| who.contains(&it.id) && it.got.is_some()) {
@@ -62,9 +70,8 @@ pub fn check(policy: Policy) -> &'static str {
 pub(crate) fn carried(write: &Write, setup: &Setup) -> String {
     match setup.params().storage {
         Policy::Conditional => format!("v{}", write.base),
-        Policy::Any | Policy::Fencing | Policy::Value => {
-            write.token.map(|token| token.to_string()).unwrap_or_default()
-        }
+        Policy::Any | Policy::Value => String::new(),
+        Policy::Fencing => write.token.map(|token| token.to_string()).unwrap_or_default(),
     }
 }
 

@@ -8,7 +8,7 @@ use super::run::{Interval, Run};
 use super::story::{Moment, Story};
 use super::verdict::{Verdict, verdict};
 use super::{TimeAxis, axis};
-use crate::sim::{Duration, Params, Policy, Setup, Time};
+use crate::sim::{Duration, Params, Setup, Time};
 
 /// A run, its story and its end.
 pub struct Scene {
@@ -53,8 +53,6 @@ pub struct Shown<'a> {
     pub has_handles: bool,
     /// The one that is being pulled.
     pub held: Option<&'a Held>,
-    /// Whether each of several lock servers has a lane of its own.
-    pub shows_servers: bool,
     /// The first moment at which the run and the one below it differ.
     pub difference: Option<Time>,
 }
@@ -119,23 +117,15 @@ impl Scene {
 
     /// The picture on a page, at a moment of the story or at rest.
     pub fn picture(&self, shown: Shown) -> Picture {
-        let params = self.run.setup().params();
         let losses = self.losses_at(shown.held);
-        let has_remedy = params.storage == Policy::Fencing
-            && !params.fence_reads
-            && !self.verdict.is_bad
-            && shown.held.is_none()
-            && !losses.is_empty();
         let view = View {
             other: self.other.as_ref(),
             difference: shown.difference.filter(|_| self.other.is_some()),
-            shows_servers: shown.shows_servers && self.other.is_none(),
             axis: Some(shown.held.map_or(shown.axis, |held| &held.axis)),
             moment: shown.moment,
             has_handles: shown.has_handles,
             held: shown.held.map(|held| (held.handle, held.length)),
             losses: &losses,
-            has_remedy,
             ..View::still(shown.width, self.form(shown.width))
         };
         draw(&self.run, &view)
@@ -143,10 +133,10 @@ impl Scene {
 
     /// The whole run as a picture in which nothing can be pulled.
     pub fn still(&self, width: f64) -> Picture {
-        let (losses, axis) = (self.losses_at(None), self.axis(width));
+        let axis = self.axis(width);
         let (axis, other) = (Some(&axis), self.other.as_ref());
         let still = View::still(width, self.form(width));
-        draw(&self.run, &View { losses: &losses, axis, other, ..still })
+        draw(&self.run, &View { axis, other, ..still })
     }
 
     /// The picture for a question, without anything that tells the answer.

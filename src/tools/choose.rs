@@ -244,7 +244,7 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
 
 /// The recommendation, its reason and its caveat.
 fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
-    let caveat = "Every program that writes this data has to check. The work itself can still run \
+    let caveat = "Every client that writes this data has to check. The work itself can still run \
                   twice, so a payment in it needs an idempotency key.";
     let (name, is_kept) = (lock.says(), lock == system.have);
     let checked_by = |storage: &str| match lock {

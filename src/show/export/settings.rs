@@ -60,7 +60,7 @@ mod tests {
                 "service=redlock&scenario=clock-jump&jitter=2.5&retry=300&clock=slew&slew=800&nodes=7&seed=9"
             ),
             "Lock service: Redlock; Scenario: One server’s clock jumps; The storage checks: nothing; Lease: 5 s; \
-             Clients: 2; Jitter: 2.5 ms; Seed of chance: 9; Servers: 7; \
+             Clients: 2; Jitter: 2.5 ms; Random seed: 9; Servers: 7; \
              Delay between tries: 300 ms; Clocks are set: Little by little; \
              A clock runs too fast by: 800 ppm"
         );

@@ -1,8 +1,8 @@
 //! Draws the lanes of the clients: what each of them thinks, and what happens to it.
 
-use super::Lane;
 use super::drawing::{Drawing, Layer};
 use super::labels::{Ground, Label, Sign, forms};
+use super::{Form, Lane};
 use crate::show::ink::{Ink, Shade};
 use crate::show::phrases::{about, seconds};
 use crate::show::run::{ClientAttempt, Interval, NEVER};
@@ -189,7 +189,7 @@ impl Drawing<'_> {
 
     /// A black line above a client that cannot reach the lock service.
     fn draw_cuts(&mut self, lane: Lane, client: &ClientAttempt) {
-        let is_flat = self.lanes.sizes.has_names_above() || self.lanes.sizes.disc == 0.0;
+        let is_flat = self.lanes.sizes.has_names_above() || self.view.form == Form::Thin;
         let y = lane.top + if is_flat { 1.0 } else { -5.0 };
         for cut in client.cuts.iter().filter(|cut| cut.server.is_none()) {
             let (from, end) = (self.x(cut.span.from), self.x(cut.span.to));
@@ -228,7 +228,7 @@ impl Drawing<'_> {
                     None => self.cross((x, y), 4.5, Pen::new(Ink::Ink, 2.5)),
                 }
             }
-            if self.lanes.sizes.disc == 0.0 {
+            if self.view.form == Form::Thin {
                 continue;
             }
             let message = message_name(client.id, delayed.route, delayed.topic, self.run.setup());
@@ -249,7 +249,7 @@ impl Drawing<'_> {
     fn draw_clocks(&mut self, lane: Lane, client: &ClientAttempt) {
         for clock in &client.clocks {
             let x = self.x(clock.at).clamp(self.left + 7.0, self.right - 7.0);
-            let is_small = self.lanes.sizes.disc == 0.0;
+            let is_small = self.view.form == Form::Thin;
             let radius = if is_small { 4.0 } else { 7.0 };
             // Where the names stand above the lanes, there is no room for it on the edge.
             let down = if self.lanes.sizes.has_names_above() { radius + 1.0 } else { 0.0 };

@@ -44,7 +44,11 @@ impl Drawing<'_> {
         let (run, storage) = (self.run, self.lanes.storage);
         (self.run, self.lanes.storage, self.above) = (other, lane, Some(storage));
         self.draw_writes();
+        self.draw_reads();
         self.name_storage();
+        // What is said below the upper storage must not seem to be about this one.
+        let y = storage.bottom() + self.lanes.sizes.floor + 2.0;
+        self.line(Layer::Back, (0.0, y), (self.right, y), Pen::new(Ink::Line, 1.0));
         self.draw_storage();
         (self.run, self.lanes.storage, self.above) = (run, storage, None);
     }

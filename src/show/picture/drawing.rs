@@ -6,7 +6,7 @@ use crate::show::axis::TimeAxis;
 use crate::show::ink::{Ink, Shade};
 use crate::show::run::Run;
 use crate::show::shape::{Look, Pen, Point, Shape, Text};
-use crate::show::space::FreeSpace;
+use crate::show::space::{FreeSpace, Weight};
 use crate::sim::{ClientId, Time};
 
 /// What lies over what, from the bottom up.
@@ -134,6 +134,25 @@ impl<'a> Drawing<'a> {
         self.add(layer, Shape::Line { points: vec![from, to], pen });
     }
 
+    /// A line with a head at its end. It passes behind the bars.
+    pub fn arrow(&mut self, from: Point, to: Point, pen: Pen) {
+        let (sine, cosine) = (to.1 - from.1).atan2(to.0 - from.0).sin_cos();
+        let neck = (to.0 - 8.0 * cosine, to.1 - 8.0 * sine);
+        let barb = |side: f64| (neck.0 + side * sine, neck.1 - side * cosine);
+        self.line(Layer::Wire, from, neck, pen);
+        self.area(Layer::Mark, [to, barb(4.5), barb(-4.5)], Look::fill(pen.ink));
+    }
+
+    /// Keeps words off a line, where they have another place.
+    pub fn keep_clear(&mut self, from: Point, to: Point) {
+        let pieces = ((to.0 - from.0).abs() / 4.0).ceil().clamp(1.0, 12.0);
+        let at = |piece: u8| along(from, to, f64::from(piece) / pieces);
+        for (start, end) in (0..pieces as u8).map(|piece| (at(piece), at(piece + 1))) {
+            let area = (start.0 - 2.0, start.1.min(end.1), end.0 + 2.0, start.1.max(end.1));
+            self.space.take(area, Weight::Line);
+        }
+    }
+
     pub fn path(&mut self, layer: Layer, points: &[Point], pen: Pen) {
         self.add(layer, Shape::Line { points: points.to_vec(), pen });
     }
@@ -198,7 +217,7 @@ impl<'a> Drawing<'a> {
         Look::fill(Ink::of(client)).edge(Ink::Client(client, Shade::Edge), 1.5)
     }
 
-    pub fn finish(self, grips: Vec<Grip>, remedy: Option<(f64, f64, &'static str)>) -> Picture {
+    pub fn finish(self, grips: Vec<Grip>) -> Picture {
         Picture {
             width: self.view.width,
             height: self.lanes.height,
@@ -207,9 +226,13 @@ impl<'a> Drawing<'a> {
             left: self.left,
             lanes: self.lanes,
             grips,
-            remedy,
         }
     }
+}
+
+/// The point at a part of the way between two others, from 0 to 1.
+pub fn along(from: Point, to: Point, part: f64) -> Point {
+    (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
 }
 
 /// The edge of something that is drawn in a client's colour on top of others.

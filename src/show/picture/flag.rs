@@ -9,69 +9,34 @@ use crate::sim::{Policy, Scenario};
 /// The size of the words beside the flag.
 const SIZE: i32 = 13;
 
-/// What the button beside the flag says, from the longest form to the shortest.
-const REMEDIES: [&str; 4] = ["Let reads show the token", "Close this gap", "Fix it", "Fix"];
-
 impl Drawing<'_> {
-    /// Draws the flag. Returns where the button for the remedy stands, and what it says.
-    pub fn draw_flag(&mut self) -> Option<(f64, f64, &'static str)> {
-        if self.lanes.sizes.flag == 0.0 || self.now().is_some() {
-            return None;
+    /// Draws the flag, while a reader drags the end of a lease or a fault.
+    pub fn draw_flag(&mut self) {
+        if self.lanes.sizes.flag == 0.0 || self.view.held.is_none() {
+            return;
         }
         let (end, y) = (self.axis.end(), self.lanes.axis);
-        let mut remedy = None;
         let visible = |loss: &&crate::show::run::Interval| self.x(loss.from) < self.right - 4.0;
         let losses: Vec<_> = self.view.losses.iter().filter(visible).copied().collect();
         for (index, loss) in losses.into_iter().enumerate() {
             let (from, to) = (self.x(loss.from), self.x(loss.to));
-            let thick = if self.view.held.is_some() { 4.0 } else { 2.5 };
-            self.rect(Layer::Text, (from, y - 1.5), (to - from, thick), Look::fill(Ink::Bad));
+            self.rect(Layer::Text, (from, y - 1.5), (to - from, 4.0), Look::fill(Ink::Bad));
             self.line(Layer::Text, (from, y), (from, y - 15.0), Pen::new(Ink::Bad, 1.8));
             let corners = [(from, y - 15.0), (from + 9.0, y - 11.0), (from, y - 7.0)];
             self.area(Layer::Text, corners, Look::fill(Ink::Bad));
             if index == 0 {
-                remedy = self.name_flag(from, loss.to == NEVER || loss.to > end);
+                self.name_flag(from, loss.to == NEVER || loss.to > end);
             }
         }
-        remedy
     }
 
-    /// The words stand right of the flag if there is room, with the remedy behind them if there is
-    /// one.
-    fn name_flag(&mut self, x: f64, is_open: bool) -> Option<(f64, f64, &'static str)> {
-        let y = self.lanes.axis - 9.0;
-        let remedies: &[&str] = if self.view.has_remedy { &REMEDIES } else { &[""] };
-        let length = |words: &str, remedy: &str| {
-            let remedy = if remedy.is_empty() { 0.0 } else { width(remedy, SIZE, false) + 10.0 };
-            14.0 + width(words, SIZE, false) + remedy
-        };
-        let tears: Vec<(f64, f64)> =
-            self.axis.tears().map(|(from, to)| (self.left + from, self.left + to)).collect();
-        let all = self.flag_words(is_open).iter();
-        let all = all.flat_map(|words| remedies.iter().map(move |remedy| (*words, *remedy)));
-        let all: Vec<(&'static str, &'static str)> = all.collect();
-        let has_room_right =
-            |&(words, remedy): &(&str, &str)| x + length(words, remedy) < self.right;
-        let is_clear = |form: &&(&str, &str)| {
-            let end = x + length(form.0, form.1);
-            has_room_right(form) && !tears.iter().any(|&(from, to)| to > x && from < end)
-        };
-        let has_room_left = |form: &&(&str, &str)| {
-            let from = x - length(form.0, form.1);
-            from > self.left && !tears.iter().any(|&(left, right)| right > from && left < x)
-        };
-        let (words, remedy) = *all
-            .iter()
-            .find(|form| is_clear(form) || has_room_left(form))
-            .or_else(|| all.iter().find(|form| has_room_right(form) || has_room_left(form)))?;
-        let left = if has_room_right(&(words, remedy)) {
-            x + 14.0
-        } else {
-            x + 8.0 - length(words, remedy)
-        };
-        let ink = if self.view.held.is_some() { Ink::Bad } else { Ink::Mute };
-        self.text(Layer::Text, (left, y), words, SIZE, false, ink);
-        (!remedy.is_empty()).then(|| (left + width(words, SIZE, false) + 2.0, y, remedy))
+    /// The words stand right of the flag, or nowhere: left of it the data is safe.
+    fn name_flag(&mut self, x: f64, is_open: bool) {
+        let at = (x + 14.0, self.lanes.axis - 9.0);
+        let mut forms = self.flag_words(is_open).iter().chain(&["lost"]);
+        if let Some(words) = forms.find(|words| at.0 + width(words, SIZE, false) < self.right) {
+            self.text(Layer::Text, at, words, SIZE, false, Ink::Bad);
+        }
     }
 
     fn flag_words(&self, is_open: bool) -> &'static [&'static str] {

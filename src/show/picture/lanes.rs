@@ -2,7 +2,7 @@
 
 use super::{Form, View};
 use crate::show::run::Run;
-use crate::sim::ClientId;
+use crate::sim::{ClientId, Policy};
 
 /// A lane.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -114,6 +114,9 @@ impl Lanes {
             sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font + 3));
         }
         let is_thin = view.form == Form::Thin;
+        if is_thin && run.setup().params().storage == Policy::Fencing {
+            sizes.disc = 10.0;
+        }
         let mut y = sizes.top;
         let mut lane = |height: f64, gap: f64| {
             let lane = Lane { top: y, height };
@@ -122,9 +125,9 @@ impl Lanes {
         };
         let lock =
             (!is_thin || !run.service_faults.is_empty() || !run.held_back.is_empty()).then(|| {
-                let server = if sizes.has_names_above() { 17.0 } else { 20.0 };
+                let server = if view.form == Form::Wide { 18.0 } else { 16.0 };
                 let height = match run.servers() {
-                    Some(servers) if view.shows_servers => servers as f64 * server,
+                    Some(servers) if run.is_about_servers() => servers as f64 * server,
                     Some(_) => sizes.servers,
                     None => sizes.bar,
                 };
@@ -132,10 +135,10 @@ impl Lanes {
             });
         let room = |client: usize| {
             let is_last = client + 1 == clients;
-            sizes.gap + if sizes.has_names_above() && is_last { 9.0 } else { 0.0 }
+            sizes.gap + if (sizes.has_names_above() || is_thin) && is_last { 9.0 } else { 0.0 }
         };
         let clients = (0..clients).map(|client| lane(sizes.bar, room(client))).collect();
-        let storage = lane(sizes.storage, sizes.floor);
+        let storage = lane(sizes.storage, sizes.floor + view.other.map_or(0.0, |_| 32.0));
         let other_storage = view.other.map(|_| lane(sizes.storage, sizes.floor));
         let axis = y + sizes.flag;
         Lanes { sizes, lock, clients, storage, other_storage, axis, height: axis + sizes.axis }

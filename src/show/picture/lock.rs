@@ -23,7 +23,6 @@ impl Drawing<'_> {
         if run.servers().is_some() {
             self.draw_servers(lane);
         } else {
-            self.dots(self.left, self.edge(), lane.middle(), Ink::Mute);
             for turn in &run.turns {
                 self.draw_turn(lane, turn);
             }
@@ -92,21 +91,6 @@ impl Drawing<'_> {
             self.rect(Layer::Bar, (over - 2.0, lane.middle() - 4.0), (to - over + 2.0, 8.0), look);
         }
         let (over, to) = (self.x(turn.lease_over), self.x(turn.span.to));
-        if self.lanes.sizes.disc > 0.0 && self.lanes.sizes.gap > 26.0 && to - over > 16.0 {
-            let near = Near::Middle((over + to) / 2.0);
-            let words = forms(["not noticed yet"]);
-            let y = lane.bottom() + 14.0;
-            let note = self.note(words, near, y, turn.lease_over, Ink::Mute);
-            let wish = Wish {
-                far: 34.0,
-                size: 13,
-                is_bold: false,
-                margin: 2.0,
-                keeps_off: &[Weight::Line],
-                ..note.wish
-            };
-            self.label(5, Label { wish, ..note });
-        }
         let renewals = self.draw_renewals(lane, turn);
         let words = self.turn_words(turn, renewals);
         let label =
@@ -140,7 +124,7 @@ impl Drawing<'_> {
         let client = turn.client;
         let lease = seconds(self.run.setup().granted_lease());
         let mut words = Vec::new();
-        let full = match turn.token {
+        let full = match self.run.checked_token(turn) {
             Some(token) => format!("{client}, token {token}, lease of {lease}"),
             None => format!("{client}, lease of {lease}"),
         };
@@ -153,7 +137,7 @@ impl Drawing<'_> {
             words.push(format!("{client}, renewed"));
         }
         words.push(full);
-        if let Some(token) = turn.token {
+        if let Some(token) = self.run.checked_token(turn) {
             words.extend([format!("{client}, token {token}"), format!("{client}, {token}")]);
         }
         words.push(client.to_string());

@@ -14,6 +14,7 @@ mod labels;
 mod lanes;
 mod lock;
 mod names;
+mod reads;
 mod servers;
 mod speech;
 mod storage;
@@ -74,8 +75,6 @@ pub struct View<'a> {
     pub difference: Option<Time>,
     /// Whether another picture goes on below it, with the axis of both.
     pub is_upper: bool,
-    /// Whether each of several lock servers has a lane of its own.
-    pub shows_servers: bool,
     /// An axis that is to stay as it is; otherwise the run gets one that fits.
     pub axis: Option<&'a TimeAxis>,
     /// The moment of the story; nothing, if the whole run is shown at rest.
@@ -86,8 +85,6 @@ pub struct View<'a> {
     pub held: Option<(Handle, Duration)>,
     /// The moments at which data is lost if the fault ends there.
     pub losses: &'a [Interval],
-    /// Whether to leave room for the button with the remedy, beside the words about the losses.
-    pub has_remedy: bool,
 }
 
 impl View<'_> {
@@ -99,13 +96,11 @@ impl View<'_> {
             other: None,
             difference: None,
             is_upper: false,
-            shows_servers: false,
             axis: None,
             moment: None,
             has_handles: false,
             held: None,
             losses: &[],
-            has_remedy: false,
         }
     }
 }
@@ -127,8 +122,6 @@ pub struct Picture {
     pub lanes: Lanes,
     /// What can be pulled.
     pub grips: Vec<Grip>,
-    /// Where the button for the remedy has room, and what it says.
-    pub remedy: Option<(f64, f64, &'static str)>,
 }
 
 /// The axis of one run or several in a picture of some width.
@@ -149,6 +142,7 @@ fn draw_one(run: &Run, view: &View) -> Picture {
     let mut drawing = Drawing::new(run, view);
     drawing.draw_tears();
     drawing.draw_writes();
+    drawing.draw_reads();
     drawing.draw_names();
     drawing.draw_lock();
     drawing.draw_double();
@@ -162,7 +156,7 @@ fn draw_one(run: &Run, view: &View) -> Picture {
     // Words take what room there is left, the weightiest first.
     drawing.place_labels();
     drawing.draw_axis();
-    let remedy = drawing.draw_flag();
+    drawing.draw_flag();
     drawing.draw_now();
-    drawing.finish(grips, remedy)
+    drawing.finish(grips)
 }

@@ -22,18 +22,18 @@ impl Drawing<'_> {
                 }
                 _ => service.into(),
             };
-            if !self.view.shows_servers || self.lanes.sizes.has_names_above() {
-                self.name(lane, "Lock", &meaning, 10.0);
+            if !self.run.is_about_servers() || self.lanes.sizes.has_names_above() {
+                let name = if self.view.form == Form::Thin { "Lock" } else { "Lock service" };
+                self.name(lane, name, &meaning, 10.0);
             }
         }
         for client in &self.run.clients {
             // A pin below the lock needs the room above the first client.
-            let is_short = self.view.form == Form::Thin
-                || self.lanes.sizes.has_names_above()
-                    && !self.run.service_faults.is_empty()
-                    && client.id.index() == 0;
+            let is_short = self.lanes.sizes.has_names_above()
+                && !self.run.service_faults.is_empty()
+                && client.id.index() == 0;
             let name =
-                if is_short { client.id.to_string() } else { format!("Program {}", client.id) };
+                if is_short { client.id.to_string() } else { format!("Client {}", client.id) };
             self.name(self.lanes.client(client.id), &name, "", 10.0);
         }
         self.name_storage();
@@ -57,18 +57,22 @@ impl Drawing<'_> {
     }
 
     fn name_above(&mut self, y: f64, name: &str, meaning: &str) {
+        // The arrow of the first read passes left of the names.
+        let is_crossed = y > self.lanes.clients[0].top;
+        let arrow = self.run.reads.first().map(|read| self.x(read.heard).max(self.left + 4.0));
+        let left = arrow.filter(|&x| is_crossed && x < 40.0).map_or(self.left, |x| x + 8.0);
         let length = width(name, SMALL, true);
-        self.space.take((self.left, y - 8.0, self.left + length, y + 7.0), Weight::Solid);
-        let ground = (self.left - 1.0, y - 7.0);
+        self.space.take((left, y - 8.0, left + length, y + 7.0), Weight::Solid);
+        let ground = (left - 1.0, y - 7.0);
         self.rect(Layer::Text, ground, (length, 13.0), Look::fill(Ink::Paper));
-        self.text(Layer::Text, (self.left, y), name, SMALL, true, Ink::Ink);
+        self.text(Layer::Text, (left, y), name, SMALL, true, Ink::Ink);
         if meaning.is_empty() {
             return;
         }
         let wish = Wish {
-            near: Near::Start(self.left + length + 1.0),
+            near: Near::Start(left + length + 1.0),
             far: 2.0,
-            from: self.left,
+            from: left,
             to: self.right,
             y,
             size: SMALL,

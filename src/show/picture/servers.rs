@@ -6,7 +6,8 @@ use super::labels::{Ground, Label};
 use crate::show::ink::{Ink, Shade};
 use crate::show::phrases::seconds;
 use crate::show::run::{Key, ServiceFaultKind, Turn};
-use crate::show::shape::Look;
+use crate::show::shape::{Look, Pen};
+use crate::show::space::{Near, Wish};
 use crate::show::words::server_name;
 use crate::sim::{ServerId, Time};
 
@@ -21,11 +22,11 @@ impl Drawing<'_> {
         for server in ServerId::first(servers) {
             let top = lane.top + server.index() as f64 * strip;
             let middle = top + strip / 2.0;
-            if self.view.shows_servers && !self.lanes.sizes.has_names_above() {
-                let name = server_name(server, run.setup());
-                self.text(Layer::Text, (0.0, middle), &name, SMALL, false, Ink::Mute);
+            if run.is_about_servers() {
+                self.name_server(server, middle);
+                self.draw_unreachable(server, Lane { top, height: strip });
             }
-            let pen = crate::show::shape::Pen::new(Ink::Hair, 1.0);
+            let pen = Pen::new(Ink::Hair, 1.0);
             self.line(Layer::Back, (self.left, middle), (self.edge(), middle), pen);
             for key in run.keys.iter().filter(|key| key.server == server) {
                 self.draw_key(key, top, strip);
@@ -40,6 +41,39 @@ impl Drawing<'_> {
         }
         for turn in &run.turns {
             self.name_turn(lane, strip, turn);
+        }
+    }
+
+    /// Without a margin for names, it stands at the right end of the lane.
+    fn name_server(&mut self, server: ServerId, y: f64) {
+        let name = server_name(server, self.run.setup());
+        if !self.lanes.sizes.has_names_above() {
+            return self.text(Layer::Text, (0.0, y), &name, SMALL, true, Ink::Ink);
+        }
+        let note = self.note(vec![name], Near::Start(self.right), y, Time::ZERO, Ink::Ink);
+        let wish = Wish { size: SMALL, is_bold: false, ..note.wish };
+        self.label(0, Label { wish, ground: Ground::Own(Ink::Paper), ..note });
+    }
+
+    /// Hatches a server's lane for as long as a client cannot reach it.
+    fn draw_unreachable(&mut self, server: ServerId, lane: Lane) {
+        let run = self.run;
+        for client in run.tries() {
+            for cut in client.cuts.iter().filter(|cut| cut.server == Some(server)) {
+                let (id, from) = (client.id, self.x(cut.span.from));
+                let size = (self.seen_x(cut.span.to) - from, lane.height);
+                self.hatch(Layer::Back, (from, lane.top), size, Ink::Client(id, Shade::Frost), 7.0);
+                // Shorter words are better than words over another client's key.
+                let keys = run.keys.iter().filter(|key| key.server == server);
+                let to = keys.map(|key| self.x(key.span.from)).find(|&x| x > from + 64.0);
+                let words = vec![format!("{id} cannot reach it"), format!("{id} cut off")];
+                let ink = Ink::Client(id, Shade::Edge);
+                let note =
+                    self.note(words, Near::Start(from + 4.0), lane.middle(), cut.span.from, ink);
+                let wish =
+                    Wish { size: SMALL, is_bold: false, to: to.unwrap_or(self.right), ..note.wish };
+                self.label(1, Label { wish, ground: Ground::Own(Ink::Paper), ..note });
+            }
         }
     }
 
@@ -106,7 +140,7 @@ impl Drawing<'_> {
         }
         let (count, last, end) = match best {
             Some((_, count, last, end)) => (count, last, end),
-            None if self.view.shows_servers => (1, 0, turn.span.to),
+            None if run.is_about_servers() => (1, 0, turn.span.to),
             None => return,
         };
         let client = turn.client;
@@ -119,11 +153,11 @@ impl Drawing<'_> {
             client.to_string(),
         ];
         let ink = Ink::Client(client, Shade::On);
-        if self.view.shows_servers {
+        if run.is_about_servers() {
             words.remove(0);
             let middle = (last - count / 2) as f64 + 0.5;
             let label = self.in_bar(words, from, to, lane.top + strip * middle, ink);
-            return self.label(2, label);
+            return self.label(2, Label { wish: Wish { size: SMALL, ..label.wish }, ..label });
         }
         let middle = last as f64 + 1.0 - count as f64 / 2.0;
         let label = self.in_bar(words, from, to, lane.top + strip * middle, ink);

@@ -4,7 +4,7 @@ use super::drawing::{Drawing, Layer, rim};
 use super::labels::{Ground, Label, Shown, Sign};
 use super::writes::refused;
 use crate::show::ink::{Ink, Shade};
-use crate::show::phrases::{carried, owners};
+use crate::show::phrases::owners;
 use crate::show::run::{NEVER, Refused, Saved};
 use crate::show::shape::{Look, Pen, Point};
 use crate::show::space::{Near, Weight, Wish};
@@ -57,7 +57,7 @@ const PIECES: [Piece; 5] = [
     },
     Piece {
         across: 32.0,
-        down: -0.3,
+        down: 0.0,
         size: 0.66,
         turn: 14.0,
         outline: &[(-0.5, -0.5), (0.5, -0.1), (0.05, 0.55)],
@@ -73,13 +73,8 @@ impl Drawing<'_> {
     pub fn draw_storage(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         let first = run.saved.first().map_or(self.right, |saved| self.x(saved.at));
-        self.dots(self.left, first.min(self.edge()), lane.middle(), Ink::Mute);
-        let to = first - self.lanes.sizes.disc;
-        let empty = self.in_bar(vec!["empty".into()], self.left, to, lane.middle(), Ink::Mute);
-        let near = Near::Start(self.left + 12.0);
-        let keeps_off = &[Weight::Line, Weight::Tear, Weight::Solid];
-        let wish = Wish { near, is_bold: false, keeps_off, ..empty.wish };
-        self.label(7, Label { wish, ground: Ground::Own(Ink::Paper), ..empty });
+        let empty = (first.min(self.edge()) - self.left, lane.height);
+        self.rect(Layer::Back, (self.left, lane.top), empty, Look::fill(Ink::Soft));
         for index in 0..run.saved.len() {
             self.draw_data_block(index);
         }
@@ -95,39 +90,28 @@ impl Drawing<'_> {
         let until = next.map_or(NEVER, |next| next.at);
         let (from, to, seen) = (self.x(saved.at), self.x(until), self.seen_x(until));
         let hit = next.filter(|next| !next.lost.is_empty());
-        let before = run.saved[..=index].iter().flat_map(|saved| &saved.lost);
-        let mut missing: Vec<ClientId> =
-            before.copied().filter(|client| !saved.parts.contains(client)).collect();
-        missing.sort_unstable();
-        missing.dedup();
-        let height = lane.height / (saved.parts.len() + missing.len()) as f64;
-        for (row, &part) in saved.parts.iter().chain(&missing).enumerate() {
+        let height = lane.height / saved.parts.len() as f64;
+        for (row, &part) in saved.parts.iter().enumerate() {
             let top = lane.top + row as f64 * height;
-            let is_there = saved.parts.contains(&part);
             if self.sees(saved.at) {
                 let is_hit =
                     hit.is_some_and(|next| next.lost.contains(&part) && self.sees(next.at));
-                if !is_there {
-                    // Its place stays, and is empty.
-                    let look = Look::fill(Ink::BadSoft).edge(Ink::Bad, 1.5);
-                    self.rect(Layer::Back, (from, top), (seen - from, height), look);
-                } else if is_hit {
+                if is_hit {
                     self.draw_torn(part, (from, top), (to - from, height));
                 } else {
                     let look = Look::fill(Ink::of(part)).edge(rim(part), 1.5);
                     self.rect(Layer::Bar, (from, top), (seen - from, height), look);
                 }
             }
-            if is_there && height >= f64::from(self.font) {
-                // The disc of the write stands on the first part.
-                let disc = self.lanes.sizes.disc;
-                let clear = if row == 0 { disc } else { 0.0 };
-                let words = vec![format!("{part}’s data"), format!("{part}’s"), part.to_string()];
+            if height >= f64::from(self.font) {
+                let mut words = vec![format!("{part}’s line"), part.to_string()];
+                if saved.parts.len() == 1 && !saved.lost.is_empty() {
+                    words.splice(..1, [format!("{part}’s line only"), format!("{part} only")]);
+                }
                 let to = to - if hit.is_some() { 10.0 } else { 0.0 };
                 let ink = Ink::Client(part, Shade::On);
-                let label = self.in_bar(words, from + clear, to, top + height / 2.0, ink);
-                let wish = Wish { near: Near::Start(from + disc + 7.0), ..label.wish };
-                self.label(4, Label { wish, ground: Ground::OverTears(Ink::of(part)), ..label });
+                let label = self.in_bar(words, from, to, top + height / 2.0, ink);
+                self.label(4, Label { ground: Ground::OverTears(Ink::of(part)), ..label });
             }
         }
         if let Some(next) = hit {
@@ -186,7 +170,13 @@ impl Drawing<'_> {
         losers.dedup();
         let words = match losers.as_slice() {
             [one] => {
-                vec![format!("{one}’s data is lost"), format!("{one}’s data lost"), "lost".into()]
+                vec![
+                    format!("{one}’s data is lost: {} never read it", hit.write.client),
+                    format!("{} never read {one}’s line", hit.write.client),
+                    format!("{one}’s data is lost"),
+                    format!("{one}’s data lost"),
+                    "lost".into(),
+                ]
             }
             [_, last] => vec![
                 format!("{} data is lost", owners(&losers)),
@@ -251,61 +241,35 @@ impl Drawing<'_> {
         self.area(Layer::Bar, (0..22).map(corner), Look { clear, ..Look::fill(Ink::Bad) });
     }
 
-    /// A shield where a write is refused. What it carried rolls off.
+    /// A shield where a write is refused, below what that carried.
     fn draw_shield(&mut self, refusal: &Refused) {
         let lane = self.lanes.storage;
         // Where many clients need a high storage, the shield stays as it is.
-        let (top, height, disc) = (lane.top, lane.height.min(62.0), self.lanes.sizes.disc);
-        let hit = self.view.moment.map_or(1.0, |moment| moment.impact);
-        let half = height * 0.52;
-        let x = self.x(refusal.at).min(self.right - height * 0.5);
-        self.space.take((x - half, top - 2.0, x + half, lane.bottom() + 2.0), Weight::Solid);
-        let carried =
-            if disc > 0.0 { carried(&refusal.write, self.run.setup()) } else { String::new() };
-        let far = half + disc + 2.0;
-        let is_free = |aside: &f64| {
-            let x = x + aside;
-            x + disc < self.right + 1.0
-                && x - disc > self.left - 2.0
-                && self
-                    .space
-                    .is_free((x - disc, top - disc * 2.0, x + disc, top - 1.0), Weight::Solid)
-        };
-        let aside = [-far, far, -far - disc * 2.0].into_iter().find(is_free);
-        let aside = aside.filter(|_| !carried.is_empty());
-        if let Some(aside) = aside {
-            let x = x + aside;
-            let area = (x - disc, top - disc * 2.0 - 2.0, x + disc, top + 1.0);
-            self.space.take(area, Weight::Solid);
-        }
+        let half = lane.height.min(62.0) * 0.38;
+        let x = self.x(refusal.at).min(self.right - half);
+        self.space.take((x - half, lane.top, x + half, lane.bottom() + 2.0), Weight::Solid);
         if self.sees(refusal.at) {
+            let hit = self.view.moment.map_or(1.0, |moment| moment.impact);
             let grown = 1.0 + 0.35 * (hit * std::f64::consts::PI).sin().max(0.0);
-            self.draw_sign((x, top + height * 0.42), half * grown, refusal.late);
-            if let Some(aside) = aside {
-                let hop = 26.0 * (hit * std::f64::consts::PI).sin().max(0.0) * (1.0 - hit * 0.3);
-                let at = (x + aside * hit, top - disc - 1.0 - hop);
-                self.token(refusal.write.client, at, disc, &carried, hit < 1.0);
-            }
+            self.draw_sign((x, lane.top + half + 7.0), half * grown);
         }
         let note = self.below_storage(self.refusal_words(refusal), Near::Middle(x), refusal.at);
-        let wish = Wish { y: note.wish.y - 3.0, ..note.wish };
-        self.label(0, Label { wish, ..note });
+        self.label(0, note);
     }
 
-    /// A shield: with a tick if it protects, with a cross if it turns a rightful holder away.
-    fn draw_sign(&mut self, (x, y): Point, radius: f64, protects: bool) {
+    /// A shield with the bar of a no-entry sign.
+    fn draw_sign(&mut self, (x, y): Point, radius: f64) {
         let corner = |(across, down): Point| (x + radius * across, y + radius * down);
         let outline =
             [(0.0, -1.0), (0.9, -0.62), (0.8, 0.3), (0.0, 1.12), (-0.8, 0.3), (-0.9, -0.62)];
         let look = Look::fill(Ink::Ink).edge(Ink::Paper, 2.5);
-        self.area(Layer::Top, outline.map(corner), look);
-        let pen = Pen::new(Ink::Paper, 3.0);
-        if protects {
-            let tick = [(-0.38, 0.02), (-0.08, 0.34), (0.42, -0.3)].map(corner);
-            self.path(Layer::Top, &tick, pen);
-        } else {
-            self.cross((x, y), radius * 0.3, pen);
-        }
+        self.area(Layer::Text, outline.map(corner), look);
+        self.line(
+            Layer::Text,
+            corner((-0.45, 0.0)),
+            corner((0.45, 0.0)),
+            Pen::new(Ink::Paper, 5.0),
+        );
     }
 
     fn refusal_words(&self, refusal: &Refused) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! Draws data on its way to the storage, with its token or version.
 
 use super::Lane;
-use super::drawing::{Drawing, Layer, rim};
+use super::drawing::{Drawing, Layer, along, rim};
 use super::labels::{Ground, Label, forms};
 use crate::show::ink::{Ink, Shade};
 use crate::show::phrases::{about, carried};
@@ -22,13 +22,22 @@ impl Drawing<'_> {
         self.draw_discs(&arrivals);
     }
 
+    /// How far before the storage an arrow ends, so that its disc does not hide its head.
+    fn clearance(&self, arrival: &Arrival) -> f64 {
+        if carried(&arrival.write, self.run.setup()).is_empty() {
+            0.0
+        } else {
+            self.lanes.sizes.disc
+        }
+    }
+
     /// The line from one storage to the next.
     fn draw_way_on(&mut self, arrival: &Arrival, above: Lane) {
         let (x, top, bottom) = (self.x(arrival.at), above.top, self.lanes.storage.top);
         self.space.take((x - 2.0, above.bottom(), x + 2.0, bottom), Weight::Line);
         if self.sees(arrival.at) {
             let pen = Pen::new(Ink::Client(arrival.write.client, Shade::Edge), 2.0);
-            self.line(Layer::Wire, (x, top), (x, bottom), pen);
+            self.arrow((x, top), (x, bottom - self.clearance(arrival)), pen);
         }
     }
 
@@ -37,11 +46,8 @@ impl Drawing<'_> {
         let client = arrival.write.client;
         let from = (self.x(arrival.write.sent), self.lanes.client(client).bottom());
         let to = (self.x(arrival.at), self.lanes.storage.top);
-        let at = |part: f64| (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part);
-        for piece in 0..12 {
-            let (start, end) = (at(f64::from(piece) / 12.0), at(f64::from(piece + 1) / 12.0));
-            self.space.take((start.0 - 2.0, start.1, end.0 + 2.0, end.1), Weight::Line);
-        }
+        let at = |part: f64| along(from, to, part);
+        self.keep_clear(from, to);
         let is_seen = self.sees(if arrival.is_slow { arrival.write.sent } else { arrival.at });
         if is_seen {
             let part = if arrival.is_slow && !self.sees(arrival.at) {
@@ -50,7 +56,8 @@ impl Drawing<'_> {
                 1.0
             };
             let pen = Pen::new(Ink::Client(client, Shade::Edge), 2.0);
-            self.line(Layer::Wire, from, at(part), pen);
+            let length = (to.0 - from.0).hypot(to.1 - from.1);
+            self.arrow(from, at(part.min(1.0 - self.clearance(arrival) / length)), pen);
             if part < 1.0 {
                 let radius = if self.lanes.sizes.disc > 0.0 { self.lanes.sizes.disc } else { 6.0 };
                 let look = Look::fill(Ink::of(client)).edge(Ink::Paper, 2.0);
@@ -85,11 +92,11 @@ impl Drawing<'_> {
                 (places[other] - places[index]).abs() < radius * 2.0 + 1.0
                     && weight(other) > weight(index)
             };
-            radius == 0.0 || (0..arrivals.len()).any(hides)
+            (0..arrivals.len()).any(hides)
         };
-        // What was refused stands beside its shield. Dots lie below the others.
-        let saved = (0..arrivals.len()).filter(|&index| arrivals[index].is_saved);
-        let (dots, discs): (Vec<usize>, Vec<usize>) = saved.partition(|&index| is_dot(index));
+        // Dots lie below the others.
+        let carrying = (0..arrivals.len()).filter(|&index| self.clearance(&arrivals[index]) > 0.0);
+        let (dots, discs): (Vec<usize>, Vec<usize>) = carrying.partition(|&index| is_dot(index));
         let dots = dots.into_iter().map(|index| (index, true));
         for (index, is_dot) in dots.chain(discs.into_iter().map(|index| (index, false))) {
             let arrival = &arrivals[index];
@@ -109,7 +116,7 @@ impl Drawing<'_> {
         let look = Look::fill(Ink::of(client)).edge(rim(client), 2.0);
         self.disc(Layer::Top, at, radius, look);
         if !carries.is_empty() {
-            let size = radius as i32 - if carries.chars().count() > 2 { 2 } else { 0 };
+            let size = (radius as i32).max(12) - if carries.chars().count() > 2 { 2 } else { 0 };
             let text = Text {
                 words: carries.into(),
                 at,

@@ -2,15 +2,18 @@
 
 mod events;
 mod parts;
+mod reads;
 
 use crate::sim::{
-    ClientId, Duration, Ended, EventKind, Fact, Proof, Setup, Time, Trace, Version, Write,
+    ClientId, Duration, Ended, EventKind, Fact, Policy, Proof, Setup, Time, Token, Trace, Version,
+    Write,
 };
 
 pub use parts::{
     Arrival, ClientAttempt, ClockSet, DelayedMessage, Interval, Key, LeaseOverlap, Partition,
     Refused, Saved, ServiceFault, ServiceFaultKind, Turn,
 };
+pub use reads::Read;
 
 /// Later than everything: the end of what does not end.
 pub const NEVER: Time = Time::from_micros(u64::MAX);
@@ -32,6 +35,8 @@ pub struct Run {
     pub held_back: Vec<Interval>,
     /// What happened to the lock service.
     pub service_faults: Vec<ServiceFault>,
+    /// What the clients read.
+    pub reads: Vec<Read>,
     /// The writes that the storage took.
     pub saved: Vec<Saved>,
     /// Those that it refused.
@@ -64,6 +69,7 @@ impl Run {
             keys: events::keys(&trace),
             held_back: Vec::new(),
             service_faults: events::service_faults(&trace),
+            reads: Vec::new(),
             saved: Vec::new(),
             refused: Vec::new(),
             lease_overlap: None,
@@ -89,6 +95,7 @@ impl Run {
         for client in run.clients.iter_mut().chain(&mut run.later) {
             client.find_loss(&run.turns);
         }
+        run.reads = run.find_reads();
         run.lease_overlap = run.find_double(&proofs);
         run
     }
@@ -120,14 +127,20 @@ impl Run {
         own.unwrap_or(self.client(self.turns[turn].client))
     }
 
-    /// A client's own turn with the lock.
-    pub(crate) fn turn_of(&self, id: ClientId) -> Option<&Turn> {
-        self.client(id).turn.map(|turn| &self.turns[turn])
-    }
-
     /// How many servers there are, if there are several.
     pub fn servers(&self) -> Option<usize> {
         Some(usize::from(self.setup().servers())).filter(|&servers| servers > 1)
+    }
+
+    /// Whether there are several servers, and something happens to single ones.
+    pub(crate) fn is_about_servers(&self) -> bool {
+        let is_cut = self.tries().flat_map(|client| &client.cuts).any(|cut| cut.server.is_some());
+        self.servers().is_some() && (is_cut || !self.service_faults.is_empty())
+    }
+
+    /// The token of a turn, if the storage checks tokens. Otherwise it would only distract.
+    pub(crate) fn checked_token(&self, turn: &Turn) -> Option<Token> {
+        turn.token.filter(|_| self.setup().params().storage == Policy::Fencing)
     }
 
     /// On how many servers a client still has its key right after a moment.
@@ -138,19 +151,15 @@ impl Run {
 
     /// All writes that arrived at the storage, in order.
     pub fn arrivals(&self) -> Vec<Arrival> {
-        let arrival = |at: Time, write: Write, is_saved: bool, is_decisive: bool| Arrival {
+        let arrival = |at: Time, write: Write, is_decisive: bool| Arrival {
             at,
             write,
-            is_saved,
             is_decisive,
             is_slow: self.is_slow(&write, at),
         };
-        let saved = self
-            .saved
-            .iter()
-            .map(|saved| arrival(saved.at, saved.write, true, !saved.lost.is_empty()));
-        let refused =
-            self.refused.iter().map(|refused| arrival(refused.at, refused.write, false, true));
+        let saved =
+            self.saved.iter().map(|saved| arrival(saved.at, saved.write, !saved.lost.is_empty()));
+        let refused = self.refused.iter().map(|refused| arrival(refused.at, refused.write, true));
         let mut all: Vec<Arrival> = saved.chain(refused).collect();
         all.sort_by_key(|arrival| arrival.at);
         all
@@ -229,7 +238,15 @@ impl Run {
                     let lost = lost.collect();
                     documents.push((version, parts.clone()));
                     let late = proves(Fact::LateAccepted, index);
-                    self.saved.push(Saved { event: index, at: event.at, write, late, parts, lost });
+                    self.saved.push(Saved {
+                        event: index,
+                        at: event.at,
+                        write,
+                        version,
+                        late,
+                        parts,
+                        lost,
+                    });
                 }
                 EventKind::WriteRejected { write, why } => {
                     let late = proves(Fact::LateRejected, index);

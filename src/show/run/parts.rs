@@ -3,7 +3,7 @@
 use super::NEVER;
 use crate::sim::{
     ClientId, Direction, Duration, Ended, GaveUp, Ppm, Refusal, Route, ServerId, Time, Token,
-    Topic, Write,
+    Topic, Version, Write,
 };
 
 /// A stretch of time.
@@ -170,6 +170,8 @@ pub struct Saved {
     pub at: Time,
     /// The write.
     pub write: Write,
+    /// The version that it made.
+    pub version: Version,
     /// Whether its sender had lost the lock by then.
     pub late: bool,
     /// Whose parts the document has now: those that the client had read, and its own.
@@ -200,8 +202,6 @@ pub struct Arrival {
     pub at: Time,
     /// The write.
     pub write: Write,
-    /// Whether the storage took it.
-    pub is_saved: bool,
     /// Whether it was refused, or made data disappear.
     pub is_decisive: bool,
     /// Whether it took much longer than messages do.

@@ -3,11 +3,9 @@
 
 use super::{Beat, BeatKind, Message, Weight};
 use crate::show::phrases::{never_get_the_lock, number, seconds};
-use crate::show::run::{ClientAttempt, Refused, Run, Turn};
+use crate::show::run::{ClientAttempt, Run, Turn};
 use crate::show::words::{capital, server_name, service_name};
-use crate::sim::{
-    ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, Refusal, ServerId, Time,
-};
+use crate::sim::{ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, ServerId, Time};
 
 /// The turning points of a run, in order, without their times.
 pub fn beats(run: &Run) -> Vec<Beat> {
@@ -24,12 +22,7 @@ pub fn beats(run: &Run) -> Vec<Beat> {
         beats.push(Beat { is_key: true, ..great(BeatKind::Never, run.end, caption) });
     }
     beats.sort_by_key(|beat| beat.at);
-    let caption = match run.clients.len() {
-        2 => "Programs A and B save to the same file, one at a time.".into(),
-        clients => {
-            format!("{} programs save to the same file, one at a time.", capital(&number(clients)))
-        }
-    };
+    let caption = "Each client reads the file, adds a line, and saves it.".into();
     beats.insert(0, great(BeatKind::Intro, Time::ZERO, caption));
     beats
 }
@@ -113,11 +106,7 @@ impl CaptionWriter<'_> {
             }
             EventKind::Paused { length } => self.froze(client, at, length, has_got),
             EventKind::Woke if client.got.is_some_and(|got| got < at) => self.woke(client, at),
-            EventKind::Read { .. } if self.is_seen_by_storage(id, at) => {
-                let token = self.run.turn_of(id)?.token?;
-                let caption = format!("{id} reads the file, and shows its token, {token}.");
-                usual(BeatKind::Client, at, caption)
-            }
+            EventKind::Read { .. } => self.read(id, at)?,
             EventKind::Checked { good: true } if self.run.is_lease_over(id, at) => {
                 let caption =
                     format!("{id} looks at its lease: still good, by a clock that is wrong.");
@@ -168,20 +157,6 @@ impl CaptionWriter<'_> {
             _ => return None,
         };
         Some(beat)
-    }
-
-    /// Whether the storage later refuses a write because a client showed its token when it read.
-    fn is_seen_by_storage(&self, id: ClientId, at: Time) -> bool {
-        let params = self.run.setup().params();
-        let is_refused = |refused: &Refused| refused.at > at && refused.write.client != id;
-        let last = self.run.refused.iter().find(|refused| is_refused(refused));
-        let by = last.and_then(|refused| match refused.why {
-            Refusal::Token { highest } => Some(highest),
-            Refusal::Sequencer | Refusal::Version { .. } | Refusal::Value { .. } => None,
-        });
-        params.fence_reads
-            && by.is_some()
-            && self.run.turn_of(id).is_some_and(|turn| turn.token == by)
     }
 
     /// Whether the write that a client sends at a moment takes long.
@@ -353,7 +328,7 @@ impl CaptionWriter<'_> {
         }
         let got = client.got.filter(|_| client.turn == Some(place))?;
         let before = place.checked_sub(1).map(|before| &run.turns[before]);
-        let carries = turn.token.map(|token| token.to_string()).unwrap_or_default();
+        let carries = run.checked_token(turn).map(|token| token.to_string()).unwrap_or_default();
         let latency = run.setup().params().latency;
         let beat = usual(BeatKind::Grant, at, self.grant(turn, before));
         Some(Beat {
@@ -369,7 +344,7 @@ impl CaptionWriter<'_> {
     fn grant(&self, turn: &Turn, before: Option<&Turn>) -> String {
         let run = self.run;
         let id = turn.client;
-        let with_number = match turn.token {
+        let with_number = match run.checked_token(turn) {
             Some(token) if before.is_some_and(|before| before.token >= turn.token) => {
                 format!(", and a used token: {token}")
             }
@@ -381,7 +356,7 @@ impl CaptionWriter<'_> {
             part.map(|servers| format!("{} of {} servers", number(turn.servers), number(servers)));
         let lease = seconds(run.setup().granted_lease());
         let Some(before) = before else {
-            return match (part, turn.token) {
+            return match (part, run.checked_token(turn)) {
                 (Some(part), _) => format!("{id} gets the lock from {part}. That is enough."),
                 (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
                 (None, Some(token)) => {

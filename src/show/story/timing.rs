@@ -10,7 +10,7 @@ use crate::sim::{ClientId, Time};
 const SHORTEST: f64 = 8_000.0;
 const LONGEST: f64 = 14_000.0;
 /// If a story is longer than this, in milliseconds, minor points are left out.
-const STRETCHED: f64 = 15_500.0;
+const STRETCHED: f64 = 16_500.0;
 /// The width of the axis by which distances are measured, in pixels.
 const WIDTH: f64 = 1_000.0;
 
@@ -19,7 +19,7 @@ const WIDTH: f64 = 1_000.0;
 pub fn tell(run: &Run, mut beats: Vec<Beat>) -> Story {
     let axis = TimeAxis::new(&[run], WIDTH);
     let mut length = lay_out(&mut beats, &axis);
-    if length > LONGEST {
+    if length > STRETCHED {
         merge_turns(&mut beats);
         length = lay_out(&mut beats, &axis);
         for weight in [Weight::Minor, Weight::Usual] {

@@ -1,12 +1,27 @@
-//! Captions for writes that reach the storage.
+//! Captions for reads and writes that reach the storage.
 
 use super::captions::{CaptionWriter, INSTANT, great, usual};
 use super::{Beat, BeatKind, Message, Weight};
-use crate::show::phrases::{carried, owners};
+use crate::show::phrases::{carried, lines, owners};
 use crate::show::run::{Refused, Saved};
-use crate::sim::{Refusal, Write};
+use crate::sim::{ClientId, Refusal, Time, Token, Write};
 
 impl CaptionWriter<'_> {
+    /// A read has a caption if it decides the run: by what it misses, or by the token that it shows.
+    pub fn read(&self, id: ClientId, at: Time) -> Option<Beat> {
+        let run = self.run;
+        let read = run.reads.iter().find(|read| (read.client, read.heard) == (id, at))?;
+        let refuses =
+            |&highest: &Token| run.refused.iter().any(|it| it.why == Refusal::Token { highest });
+        let caption = match read.token.filter(refuses) {
+            Some(token) => format!("{id} reads the file, and shows its token, {token}."),
+            None if !run.is_stale(read) => return None,
+            None if read.parts.is_empty() => format!("{id} reads the file. It is empty."),
+            None => format!("{id} reads the file. It has {}.", lines(&read.parts)),
+        };
+        Some(great(BeatKind::Client, at, caption))
+    }
+
     /// The storage takes a write.
     pub fn saved(&self, saved: &Saved) -> Beat {
         let id = saved.write.client;
@@ -19,10 +34,12 @@ impl CaptionWriter<'_> {
         let hit = hit.map(|hit| owners(&[hit]));
         let caption = match &hit {
             Some(data) if is_slow => format!("Now {id}’s data arrives, and lands on {data}."),
-            Some(data) => format!("{id} saves its data, right over {data}."),
+            Some(data) => format!("{id} saves its old copy. {data} line is not in it."),
             None if saved.late => format!("{id} saves its data, after its lease."),
             None if is_slow => format!("{id}’s data arrives."),
-            None if saved.parts.len() > 1 => format!("{id} adds its data."),
+            None if saved.parts.len() > 1 => {
+                format!("{id} has read what was saved, and adds its line.")
+            }
             None => format!("{id} saves its data."),
         };
         let kind = if hit.is_some() { BeatKind::Loss } else { BeatKind::Write };

@@ -5,9 +5,7 @@ use crate::link::{Key, schema};
 use crate::show::phrases::{number, seconds};
 use crate::show::run::Run;
 use crate::show::words::{grouped, list, message_name, route_name, server_name, service_name};
-use crate::sim::{
-    ClientId, ClockSetting, Ended, EventKind, FaultKind, JobOfA, RenewMode, Renewal, Trace,
-};
+use crate::sim::{ClockSetting, Ended, EventKind, FaultKind, JobOfA, RenewMode, Renewal, Trace};
 
 /// Some causes as one clause in the past tense.
 pub fn clauses(run: &Run, causes: &[Cause]) -> String {
@@ -131,17 +129,10 @@ pub fn careless_renewal(run: &Run) -> Option<String> {
 /// Whether a cause is about a length of time, which readers compare with the lease.
 pub fn takes_time(cause: &Cause) -> bool {
     match cause {
-        Cause::Fault(fault) => fault.kind.has_variable_length() || subject(cause).is_some(),
+        Cause::Fault(fault) => {
+            fault.kind.has_variable_length() || matches!(fault.kind, FaultKind::Partition { .. })
+        }
         Cause::Setting(key) => [&schema::JOB, &schema::WORK, &schema::LATENCY].contains(key),
-    }
-}
-
-/// The client that is the subject of a cause's clause.
-pub fn subject(cause: &Cause) -> Option<ClientId> {
-    let Cause::Fault(fault) = cause else { return None };
-    match fault.kind {
-        FaultKind::Pause { client, .. } | FaultKind::Partition { client, .. } => Some(client),
-        _ => None,
     }
 }
 

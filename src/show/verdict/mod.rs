@@ -9,7 +9,7 @@ use super::words::{capital, clients, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
 use crate::link::schema;
 use crate::sim::{ClientId, OutcomeClass, Policy};
-use causes::{careless_renewal, clauses, is_worth_naming, subject, takes_time};
+use causes::{careless_renewal, clauses, is_worth_naming, takes_time};
 
 /// The end of a run in a few sentences.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -131,7 +131,7 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
         return match old == new {
             true => format!("{why}. {victim} and {writer} got the same token, {new}."),
             false => format!(
-                "{why}. The storage had not seen {new} yet, so it took {victim}’s {old}. Then {writer} wrote over it."
+                "{why}. {writer} read before {victim} saved. The storage had not seen {new} yet, so it took {old}."
             ),
         };
     }
@@ -154,10 +154,11 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
     let renewal =
         careless_renewal(run).filter(|_| !causes.contains(&Cause::Setting(&schema::EXTEND)));
     let more = redlock.or(renewal.map(|it| format!(" {it}."))).unwrap_or_default();
-    let saved = if run.saved.last() == Some(loss) { "saved last" } else { "saved over it" };
-    match causes {
-        _ if run.lease_overlap.is_some() => format!("{why}.{more}"),
-        [only] if subject(only) == Some(writer) => format!("{why}, and {saved}.{more}"),
-        _ => format!("{why}. {writer} {saved}.{more}"),
+    if run.lease_overlap.is_some() {
+        format!("{why}.{more}")
+    } else if replaced.client == writer {
+        format!("{why}. {writer} saved an old copy.{more}")
+    } else {
+        format!("{why}. {writer} had read the file before {} saved.{more}", replaced.client)
     }
 }

@@ -21,8 +21,8 @@ pub fn name(key: &str) -> Option<&'static str> {
         "check" => "Clients check their lease before they write",
         "obey" => "Clients stop when they learn that their lease is over",
         "again" => "Clients begin again if they could not save",
-        "mark" => "Tokens go along with reads too",
-        "recheck" => "A waiter looks for its own key when its turn has come",
+        "mark" => "Reads show the token too",
+        "recheck" => "Clients check that their key still exists after waiting",
         "work" => "Work",
         "latency" => "Latency",
         "jitter" => "Jitter",
@@ -41,7 +41,7 @@ pub fn name(key: &str) -> Option<&'static str> {
         "clients" => "Clients",
         "job" => "A’s job",
         "starts" => "Clients ask for the lock",
-        "seed" => "Seed of chance",
+        "seed" => "Random seed",
         _ => return None,
     })
 }

@@ -9,7 +9,10 @@ use crate::support::{any_setups, link, linked, overlap, said, sample, spans_of};
 #[test]
 fn the_verdict_says_what_went_wrong_and_why() {
     assert_says(&[
-        ("", "B’s data is lost. A froze for 8 s on a lease of 5 s, and saved last."),
+        (
+            "",
+            "B’s data is lost. A froze for 8 s on a lease of 5 s. A had read the file before B saved.",
+        ),
         ("service=zookeeper", "A froze for 8 s on a lease of 5 s"),
         ("scenario=check-pause", "A froze for 8 s"),
         ("service=redis&scenario=overrun", "A’s work took 8 s on a lease of 5 s."),
@@ -21,7 +24,10 @@ fn the_verdict_says_what_went_wrong_and_why() {
             "A’s data is lost. The clock of redis 3 jumped. A had only three of five servers. A and B had the lock at once.",
         ),
         ("pause=4.95&clients=5", "A wrote late, but on the newest data."),
-        ("pause=5.2", "A’s data is lost. A froze for 5.2 s on a lease of 5 s. B saved last."),
+        (
+            "pause=5.2",
+            "A’s data is lost. A froze for 5.2 s on a lease of 5 s. B had read the file before A saved.",
+        ),
         ("scenario=normal&work=8&clients=3&renew=off", "A’s and B’s data is lost."),
         ("storage=fencing", "33 came too late"),
         ("scenario=crash", "B had to wait for 5.3 s."),
@@ -183,7 +189,7 @@ fn statements_that_were_once_false_are_true() {
         ),
         (
             "service=redis&scenario=custom&faults=pause:A:work:4.3,pause:A:write:0.5",
-            "4.3 s on a lease of 5 s. B saved last. Also, A froze for 0.5 s.",
+            "4.3 s on a lease of 5 s. B had read the file before A saved. Also, A froze for 0.5 s.",
         ),
         ("service=redis&work=4.8&pause=0.4", "Also, the work took 4.8 s."),
         ("scenario=delay", "Also, renewals stopped at the write."),

@@ -1,0 +1,54 @@
+//! The lesson: the runs to which the next button leads from the first one, and what each teaches.
+
+use crate::link::Query;
+use crate::sim::Params;
+
+/// One run of the lesson.
+pub struct Stop {
+    /// Its query.
+    pub link: &'static str,
+    /// What it teaches, in one line.
+    pub point: &'static str,
+}
+
+const fn stop(link: &'static str, point: &'static str) -> Stop {
+    Stop { link, point }
+}
+
+/// The stops, in order. A test checks that [`next`](super::next()) leads from each to the following.
+pub const STOPS: [Stop; 9] = [
+    stop("", "Any client can freeze, for example in a long garbage collection."),
+    stop("storage=fencing", "The storage can refuse a client whose turn is over."),
+    stop("storage=fencing&pause=3", "Both lines stay if B reads after A has saved."),
+    stop("storage=fencing&pause=5.2", "The storage refuses 33 only after it has seen 34."),
+    stop("storage=fencing&mark=on&pause=5.2", "A new holder shows its token first, when it reads."),
+    stop("service=redlock", "More servers do not help against a freeze. Redlock has no tokens."),
+    stop(
+        "service=redlock&storage=conditional",
+        "A write can name the version that its client has read.",
+    ),
+    stop("service=redlock&scenario=clock-jump", "A lock that trusts clocks can have two holders."),
+    stop(
+        "service=redlock&scenario=clock-jump&storage=conditional",
+        "Versions protect the data even when the lock fails.",
+    ),
+];
+
+/// What to remember after the last stop: a claim, and its reason.
+pub const TAKEAWAYS: [(&str, &str); 3] = [
+    ("A lease can end without its holder knowing.", "A frozen client wakes up and carries on."),
+    ("A write from an old read loses data.", "It replaces lines that its client never saw."),
+    ("The storage has to check.", "Use versions, or fencing tokens on both reads and writes."),
+];
+
+impl Stop {
+    /// The settings of its run.
+    pub fn params(&self) -> Params {
+        Query::parse(self.link).0.params
+    }
+}
+
+/// The index of a run in [`STOPS`], if it is part of the lesson.
+pub fn position(params: &Params) -> Option<usize> {
+    STOPS.iter().position(|stop| stop.params() == *params)
+}
