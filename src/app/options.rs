@@ -12,7 +12,8 @@ use crate::show::words::{list, renewal_meaning, service_name};
 use crate::sim::Params;
 
 /// What has a place in the sentence above the picture.
-static IN_SENTENCE: [&Key; 6] = [
+static IN_SENTENCE: [&Key; 7] = [
+    &schema::EVERY,
     &schema::SERVICE,
     &schema::SCENARIO,
     &schema::STORAGE,
@@ -22,10 +23,14 @@ static IN_SENTENCE: [&Key; 6] = [
 ];
 
 /// What does not belong to one service, by what a reader asks.
-static GROUPS: [(&str, &[&Key]); 3] = [
+static GROUPS: [(&str, &[&Key]); 4] = [
     (
         "What do the clients do?",
         &[&schema::RENEW, &schema::CHECK, &schema::OBEY, &schema::AGAIN, &schema::WORK],
+    ),
+    (
+        "How do they keep the lock?",
+        &[&schema::INTERVAL, &schema::DEADLINE, &schema::HOLD, &schema::UNLOCK, &schema::SHUTDOWN],
     ),
     ("How many clients?", &[&schema::CLIENTS]),
     ("The network", &[&schema::LATENCY, &schema::JITTER, &schema::SEED]),
@@ -154,7 +159,7 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
         _ => EitherOf3::C(view! {
             <input
                 type="text"
-                inputmode="decimal"
+                inputmode=if matches!(key.kind, Kind::SecondsOr(..)) { "text" } else { "decimal" }
                 autocomplete="off"
                 size="5"
                 prop:value=value
@@ -162,11 +167,7 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
             />
         }),
     };
-    let unit = match key.kind {
-        Kind::Seconds(_) => " s",
-        Kind::Millis(_) => " ms",
-        _ => "",
-    };
+    let unit = move || key.kind.unit((key.get)(&page.query.get()));
     // A box stands before its words, anything else after them.
     let words = if matches!(key.kind, Kind::Switch) {
         Either::Left(view! { {control} <span>{name}</span> })

@@ -6,9 +6,12 @@ use leptos::prelude::*;
 use super::browser;
 use super::page::{Change, Page};
 use crate::link::{Key, Query, schema};
-use crate::show::phrases::{besides_work, happens, seconds, then};
-use crate::show::words::{policy_name, service_name, why_unavailable};
-use crate::sim::{ClientId, Job, Params, Policy, Scenario, ServiceKind};
+use crate::show::phrases::{before_length, besides_work, happens, seconds, then};
+use crate::show::scenarios::Entry;
+use crate::show::words::{
+    policy_name, receiver_name, service_name, why_unavailable, workload_name,
+};
+use crate::sim::{ClientId, Job, Params, Policy, ServiceKind, Workload};
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
 /// readers change more.
@@ -36,7 +39,7 @@ fn Short(page: Page) -> impl IntoView {
             <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
             <span class="w" hidden=move || !has_length()>
-                " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
+                {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params) + "."}
         </p>
@@ -49,17 +52,19 @@ fn Whole(page: Page) -> impl IntoView {
     let has_length = move || (schema::PAUSE.matters)(&page.query.get().params);
     let reads_show = move || {
         let params = page.query.get().params;
-        params.fence_reads && params.storage == Policy::Fencing
+        params.fence_reads && (schema::MARK.matters)(&params)
     };
+    let workload = Memo::new(move |_| page.query.get().params.workload);
     // Some services round it.
     let granted = move || {
         let setup = page.query.get().setup();
         let (params, granted) = (setup.params(), setup.granted_lease());
-        match granted == params.lease {
-            true => ". The storage ".to_string(),
+        let receiver = receiver_name(params);
+        match granted == page.query.get().params.lease {
+            true => format!(". The {receiver} "),
             false => {
                 let service = service_name(params.service);
-                format!(" ({service} makes it {}). The storage ", seconds(granted))
+                format!(" ({service} makes it {}). The {receiver} ", seconds(granted))
             }
         }
     };
@@ -68,9 +73,10 @@ fn Whole(page: Page) -> impl IntoView {
             "With "
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "
-            <Choice page key=&schema::SCENARIO label="What happens" words=scenarios />
+            {move || workload_words(page, workload.get())}
+            <Scenarios page />
             <span class="w" hidden=move || !has_length()>
-                " for "<Length page key=&schema::PAUSE label="For how long, in seconds" />
+                {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params)}
             " on a "
@@ -100,6 +106,7 @@ pub fn OwnLock(page: Page) -> impl IntoView {
     let renewal = move || match page.query.get().setup().job(ClientId::A) {
         Job { renew: false, .. } => "I do not renew it.",
         Job { blocks_on_write: true, .. } => "I renew it until I write.",
+        Job { .. } if page.query.get().params.interval.is_some() => "I renew it.",
         Job { .. } => "I renew it after each third.",
     };
     view! {
@@ -125,11 +132,45 @@ fn services(_: &Params) -> Words {
     ServiceKind::ALL.iter().map(|it| (it.word(), service_name(*it).into(), true)).collect()
 }
 
-fn scenarios(params: &Params) -> Words {
-    // Faults of one's own come with a link. There is nothing to choose without them.
-    let is_there = |it: &&Scenario| **it != Scenario::Custom || params.scenario == Scenario::Custom;
-    let word = |it: &Scenario| (it.word(), happens(*it, params), true);
-    Scenario::ALL.iter().filter(is_there).map(word).collect()
+/// What the clients do, unless it is one update.
+fn workload_words(page: Page, workload: Workload) -> impl IntoView {
+    match workload {
+        Workload::Update => None,
+        Workload::Cron => Some(Either::Left(view! {
+            "a job is due every "
+            <span class="w"><Length page key=&schema::EVERY label="How often the job is due, in seconds" />","</span>
+            " and "
+        })),
+        Workload::Leader => Some(Either::Right("one client leads, and ")),
+    }
+}
+
+/// What happens, from a list with a group for each workload.
+#[component]
+fn Scenarios(page: Page) -> impl IntoView {
+    let present = Memo::new(move |_| Entry::of(&page.query.get().params));
+    let name = move |entry: Entry| happens(entry.scenario, &page.query.get().params);
+    if !page.offers(schema::SCENARIO.name) {
+        return Either::Left(view! { <b>{move || name(present.get())}</b> });
+    }
+    let choose = move |word: String| {
+        if let Some(entry) = Entry::from_word(&word) {
+            page.change(Change::Step, |params| *params = entry.apply(params));
+        }
+    };
+    let option = move |entry: Entry| {
+        let is_chosen = move || present.get() == entry;
+        view! { <option value=entry.word() selected=is_chosen prop:selected=is_chosen>{name(entry)}</option> }
+    };
+    let group = move |&workload: &Workload| {
+        let options = move || Entry::group(workload, present.get()).map(option).collect_view();
+        view! { <optgroup label=workload_name(workload)>{options}</optgroup> }
+    };
+    Either::Right(view! {
+        <select data-id="What happens" aria-label="What happens" on:change:target=move |event| choose(event.target().value())>
+            {Workload::ALL.iter().map(group).collect_view()}
+        </select>
+    })
 }
 
 fn reads(_: &Params) -> Words {
@@ -143,7 +184,7 @@ fn checks(params: &Params) -> Words {
         let name = policy_name(policy).to_string() + if is_possible { "" } else { &none };
         (policy.word(), name, is_possible)
     };
-    Policy::ALL.iter().map(check).collect()
+    params.workload.policies().iter().map(check).collect()
 }
 
 /// The words that one can choose from: how a link writes them, how the sentence does, and whether
@@ -181,6 +222,7 @@ fn Choice(
 #[component]
 fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
     let printed = move || key.kind.print((key.get)(&page.query.get()));
+    let unit = move || key.kind.unit((key.get)(&page.query.get()));
     let step = move |by: i32| {
         let now = page.query.get_untracked();
         let length = (key.get)(&now).length().unwrap_or_default();
@@ -189,14 +231,14 @@ fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
         page.change(Change::Adjustment(key.name), |params| read(key, &next.to_string(), params));
     };
     if !page.offers(key.name) {
-        return Either::Left(view! { <b>{printed}</b> " s" });
+        return Either::Left(view! { <b>{printed}</b> {unit} });
     }
     let error = FieldError::new(page);
     Either::Right(view! {
         <input
             type="text"
             data-id=label
-            inputmode="decimal"
+            inputmode=move || if unit().is_empty() { "text" } else { "decimal" }
             autocomplete="off"
             size="1"
             aria-label=label
@@ -214,7 +256,7 @@ fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
                 step(by);
             }
         />
-        " s"
+        {unit}
         {error.view()}
     })
 }

@@ -66,6 +66,9 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         if settled.params.storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
+        if settled.params.lease != params.lease {
+            return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
+        }
         let class = Outcome::of(settled.setup()).class();
         used.push(class);
         let with = if storage == Policy::Any { word.into() } else { format!("with {word}") };
@@ -76,7 +79,7 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         }
         .into_any()
     };
-    let lines: Vec<_> = rows()
+    let lines: Vec<_> = rows(params.workload)
         .map(|scenario| {
             let pair = |&service: &ServiceKind| {
                 let without = field(service, scenario, Policy::Any);

@@ -58,19 +58,20 @@ enum Command {
     Search {
         #[command(flatten)]
         link: Link,
-        /// What to look for.
-        #[arg(long, value_parser = violations(), default_value = Bounds::default().violation.word())]
-        bad: Violation,
+        /// What to look for. The default is lost-update, or duplicate for a scheduled job.
+        #[arg(long, value_parser = violations())]
+        bad: Option<Violation>,
         /// How many faults to add at most, from 0 to 4.
         #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
-        /// Which faults to add, or none. There are also lose, back and split.
-        #[arg(
-            long,
-            value_parser = |text: &str| Kinds::read(text, ','),
-            default_value = "pause,crash,delay,cut,jump,restart,failover"
-        )]
-        kinds: Kinds,
+        /// Which faults to add, or none. The default is pause,crash,delay,cut,jump,restart,failover.
+        /// For missed, stuck and stepdown it has outage,hang,stop too. There are also lose, back,
+        /// split and revoke.
+        #[arg(long, value_parser = |text: &str| Kinds::read(text, ','))]
+        kinds: Option<Kinds>,
+        /// How many states to visit at most. After that, the answer is incomplete.
+        #[arg(long, default_value_t = Search::BUDGET)]
+        budget: u64,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
@@ -103,8 +104,15 @@ fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => limits(&link.query, format),
-        Command::Search { link, bad, faults, kinds, format } => {
-            search(&link.query, Bounds { violation: bad, max_faults: faults, kinds }, format)
+        Command::Search { link, bad, faults, kinds, budget, format } => {
+            let bad = bad.unwrap_or(Violation::worst(link.query.params.workload));
+            let kinds = kinds.unwrap_or(bad.usual_kinds());
+            search(
+                &link.query,
+                Bounds { violation: bad, max_faults: faults, kinds },
+                budget,
+                format,
+            )
         }
     };
     match writeln!(io::stdout(), "{}", output.trim_end()) {
@@ -163,7 +171,7 @@ fn limits(query: &Query, format: Format) -> String {
             let mut text = format!("{title} {reason}\n");
             let fitting = report.fitting.iter().map(|limits| ("Shortest lease that fits", limits));
             for (name, limits) in [("Your lease", &report.own)].into_iter().chain(fitting) {
-                text += &format!("\n{name}: {} s\n", limits.lease);
+                text += &format!("\n{name}: {}\n", words::exact(limits.lease));
                 for row in report.rows(limits) {
                     text += &format!("  {:<42}{}\n", row.question, row.answer);
                     text.extend(
@@ -182,6 +190,7 @@ fn limits(query: &Query, format: Format) -> String {
             let json = json!({
                 "query": query.print(),
                 "freeze": limit(report.own.freeze),
+                "outage": limit(report.own.outage),
                 "takeover": limit(report.own.takeover),
                 "lease": limit(report.lease),
                 "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
@@ -191,10 +200,10 @@ fn limits(query: &Query, format: Format) -> String {
     }
 }
 
-fn search(query: &Query, bounds: Bounds, format: Format) -> String {
+fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String {
     let setup = query.setup();
     let start = Instant::now();
-    let found = finish_with_progress(Search::new(&setup, bounds));
+    let found = finish_with_progress(Search::new(&setup, bounds).with_budget(budget));
     match format {
         Format::Text => {
             let summary = SearchSummary::new(&setup, &bounds, &found);
@@ -212,6 +221,7 @@ fn search(query: &Query, bounds: Bounds, format: Format) -> String {
             let json = json!({
                 "query": query.print(),
                 "bad": bounds.violation.word(),
+                "answer": found.answer().in_words().to_lowercase(),
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),

@@ -1,16 +1,17 @@
 //! Every lock service in every scenario.
 
 use crate::link::Query;
-use crate::sim::{Params, Policy, Scenario, ServiceKind};
+use crate::sim::{Params, Policy, Scenario, ServiceKind, Workload};
 
-/// The services and scenarios of all cells, row by row.
+/// The services and scenarios of all cells for one update, row by row.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
-    rows().flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
+    rows(Workload::Update)
+        .flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
 }
 
-/// The scenarios of the table: all that need no list of faults.
-pub fn rows() -> impl Iterator<Item = Scenario> {
-    Scenario::ALL.iter().copied().filter(|&scenario| scenario != Scenario::Custom)
+/// The scenarios of the table for a workload.
+pub fn rows(workload: Workload) -> impl Iterator<Item = Scenario> {
+    workload.scenarios().iter().copied()
 }
 
 /// What a storage checks, in a word.
@@ -20,12 +21,20 @@ pub fn check_word(policy: Policy) -> &'static str {
         Policy::Fencing => "token",
         Policy::Conditional => "version",
         Policy::Value => "value",
+        Policy::Idempotent => "key",
     }
 }
 
-/// The check that suits a service: its token, or a version where it has none.
+/// The check that suits a service: its token, or a version where it has none. A scheduled job
+/// needs an idempotency key.
 pub fn best_check(params: &Params) -> Policy {
-    if params.has_tokens() { Policy::Fencing } else { Policy::Conditional }
+    if params.allows(Policy::Idempotent) {
+        Policy::Idempotent
+    } else if params.has_tokens() {
+        Policy::Fencing
+    } else {
+        Policy::Conditional
+    }
 }
 
 /// The query of a cell: the settings of `query`, but with this service, this scenario and, if the

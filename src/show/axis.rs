@@ -50,6 +50,12 @@ impl TimeAxis {
         let race = runs.iter().filter_map(|run| run.closest_race()).min();
         let apart = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
         let needed = race.map_or(needed, |race| apart(race).max(needed));
+        // A scheduled job has a name in its bar, and nothing to show between two periods.
+        let is_scheduled = runs.iter().any(|run| !run.jobs.is_empty());
+        let (needed, least_stretch) = match is_scheduled {
+            true => (width * 0.07 / shortest, LEAST_STRETCH * 0.6),
+            false => (needed, LEAST_STRETCH),
+        };
         if room / end >= needed {
             return TimeAxis::with_tears(&[], room / end, width);
         }
@@ -66,7 +72,7 @@ impl TimeAxis {
             if !long.is_empty() {
                 let torn: f64 = long.iter().map(|(from, to)| to - from - length).sum();
                 let wider = (room - TEAR * long.len() as f64) / (end - torn);
-                if length * wider < LEAST_STRETCH {
+                if length * wider < least_stretch {
                     break;
                 }
                 let half = length / 2.0;
@@ -160,17 +166,29 @@ fn moments(run: &Run) -> Vec<Time> {
     }
     for client in run.tries() {
         let gave_up = client.gave_up.map(|(at, _)| at);
-        let single =
-            [client.asked, client.got, client.sent, client.answered, client.crashed, gave_up];
+        let single = [
+            client.asked,
+            client.got,
+            client.sent,
+            client.answered,
+            client.crashed,
+            client.stopped,
+            gave_up,
+        ];
         moments.extend(single.into_iter().flatten());
-        let spans = client.freezes.iter().copied().chain(client.cuts.iter().map(|cut| cut.span));
+        let spans = client
+            .freezes
+            .iter()
+            .chain(&client.hangs)
+            .copied()
+            .chain(client.cuts.iter().map(|cut| cut.span));
         moments.extend(spans.flat_map(|span| [span.from, span.to]));
     }
-    moments.extend(run.saved.iter().map(|saved| saved.at));
-    moments.extend(run.refused.iter().map(|refused| refused.at));
+    moments.extend(run.featured_arrivals().iter().map(|arrival| arrival.at));
+    moments.extend(run.jobs.iter().map(|job| job.due));
     moments.extend(run.service_faults.iter().flat_map(|upset| [upset.span.from, upset.span.to]));
     moments.extend(run.held_back.iter().flat_map(|span| [span.from, span.to]));
-    moments.retain(|&at| at <= run.end);
+    moments.retain(|&at| at == run.end || at < run.end && run.is_featured(at));
     moments
 }
 

@@ -52,7 +52,7 @@ pub enum Ink {
     Hair,
     /// A quiet ground.
     Soft,
-    /// Data is lost. Nothing else is red.
+    /// A harm, such as lost data. Nothing else is red.
     Bad,
     /// What stands on [`Ink::Bad`].
     OnBad,

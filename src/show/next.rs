@@ -1,7 +1,9 @@
 //! The button below the verdict: a remedy that was tried, or another run to look at.
 
-use super::phrases::{number, owners, seconds};
+use super::phrases::{happens, number, owners, seconds};
 use super::run::Run;
+use super::words::workload_name;
+use super::{remedies, scenarios};
 use crate::sim::{ClientId, Duration, OutcomeClass, Params, Policy, Scenario, ServiceKind, Setup};
 
 /// A button below the verdict.
@@ -32,8 +34,17 @@ const SHORT: Duration = Duration::from_secs(3);
 /// The next step after a run. Each remedy is tried before it is offered.
 pub fn next(run: &Run) -> Next {
     let params = run.setup().params();
+    if let Some(remedy) = remedies::of_client(run) {
+        return remedy;
+    }
     if !run.losers().is_empty() {
         return remedy(run);
+    }
+    if run.repeats() {
+        let question = |next: Params| format!("What if {}?", happens(next.scenario, &next));
+        return scenarios::following(params).map_or_else(again, |next| {
+            begin(&question(next), &workload_name(next.workload).to_lowercase(), next)
+        });
     }
     let is_refused = run.first_late_refusal().is_some() || run.conflict().is_some();
     let is_fenced = params.storage == Policy::Fencing;

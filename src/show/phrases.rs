@@ -2,8 +2,11 @@
 
 use super::run::Run;
 use crate::link::schema::PAUSE;
-use crate::show::words::{clients, list, service_name};
-use crate::sim::{ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Write};
+use crate::show::words::names::MOST_IN_SECONDS;
+use crate::show::words::{clients, exact, list, receiver_name, service_name};
+use crate::sim::{
+    ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Workload, Write,
+};
 
 /// A length with its unit: two decimals below ten seconds, one above.
 pub fn seconds(length: Duration) -> String {
@@ -17,6 +20,12 @@ pub fn about(length: Duration) -> String {
 }
 
 fn rounded(length: Duration, step: u64) -> String {
+    if length > MOST_IN_SECONDS {
+        // Two units are exact enough.
+        let step = if length < Duration::from_secs(3_600) { 1_000 } else { 60_000 };
+        let round = |it: Duration| Duration::from_millis((it.as_millis() + step / 2) / step * step);
+        return exact(length.finite().map_or(length, round)).replace(' ', "\u{a0}");
+    }
     if !length.is_zero() && length.as_millis() < step / 2 {
         return format!("{}\u{a0}ms", length.as_millis().max(1));
     }
@@ -63,6 +72,7 @@ pub fn check(policy: Policy) -> &'static str {
         Policy::Fencing => "checks tokens",
         Policy::Conditional => "checks versions",
         Policy::Value => "checks values",
+        Policy::Idempotent => "checks keys",
     }
 }
 
@@ -70,7 +80,7 @@ pub fn check(policy: Policy) -> &'static str {
 pub(crate) fn carried(write: &Write, setup: &Setup) -> String {
     match setup.params().storage {
         Policy::Conditional => format!("v{}", write.base),
-        Policy::Any | Policy::Value => String::new(),
+        Policy::Any | Policy::Value | Policy::Idempotent => String::new(),
         Policy::Fencing => write.token.map(|token| token.to_string()).unwrap_or_default(),
     }
 }
@@ -89,6 +99,11 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
         }
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
+        Scenario::Outage => return format!("{} is down", service_name(params.service)),
+        Scenario::Hang => "A hangs",
+        Scenario::Stop => "A is shut down",
+        Scenario::Revoke => "A’s lock is taken away",
+        Scenario::Late => "B’s timer is late",
         Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
         Scenario::Custom => return own_faults(params),
     }
@@ -130,9 +145,28 @@ pub fn then(scenario: Scenario, params: &Params) -> String {
         Scenario::Partition => ", and is cut off",
         Scenario::ClockJump => ", but a clock jumps",
         Scenario::Failover => ", but the server fails",
+        Scenario::Outage => ", but the service is down",
+        Scenario::Hang => ", and hangs",
+        Scenario::Stop => ", and is shut down",
+        Scenario::Revoke => ", but its lock is taken away",
+        Scenario::Late => ", and B’s timer is late",
         Scenario::Custom => return [", but ", &happens(scenario, params)].concat(),
     };
     then.into()
+}
+
+/// The word between what happens and its length, with spaces.
+pub fn before_length(params: &Params) -> &'static str {
+    if params.scenario == Scenario::Late { " by " } else { " for " }
+}
+
+/// How often something happens: "once", "twice", "three times".
+pub(crate) fn times(count: usize) -> String {
+    match count {
+        1 => "once".into(),
+        2 => "twice".into(),
+        _ => format!("{} times", number(count)),
+    }
 }
 
 /// A run in one sentence, as it stands above its picture.
@@ -140,11 +174,21 @@ pub fn sentence(run: &Run) -> String {
     let params = run.setup().params();
     let (service, what) = (service_name(params.service), happens(params.scenario, params));
     let length = match (PAUSE.matters)(params) {
-        true => format!(" for {}{}", seconds(params.pause), besides_work(params)),
+        true => {
+            format!("{}{}{}", before_length(params), seconds(params.pause), besides_work(params))
+        }
         false => String::new(),
     };
     let (lease, check) = (seconds(run.setup().granted_lease()), check(params.storage));
-    format!("With {service}, {what}{length} on a lease of {lease}. The storage {check}.")
+    let workload = match params.workload {
+        Workload::Update => String::new(),
+        Workload::Cron => format!("a job is due every {}, and ", seconds(params.every)),
+        Workload::Leader => "one client leads, and ".into(),
+    };
+    format!(
+        "With {service}, {workload}{what}{length} on a lease of {lease}. The {} {check}.",
+        receiver_name(params)
+    )
 }
 
 #[cfg(test)]

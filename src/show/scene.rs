@@ -72,9 +72,8 @@ impl Scene {
     /// Works out a run. What it has in common with the scene before is taken over.
     pub fn new(setup: Setup, before: Option<&Scene>) -> Scene {
         let run = Run::of(setup);
-        // In long runs, it would take too long to find the losses.
         let losses = match before {
-            _ if run.trace.is_long() => Vec::new(),
+            _ if !can_find_losses(&run) => Vec::new(),
             Some(before) if before.differs_in_length_only(&run) => before.losses.clone(),
             _ => losses(run.setup().params()),
         };
@@ -96,7 +95,7 @@ impl Scene {
 
     fn differs_in_length_only(&self, run: &Run) -> bool {
         let others = |run: &Run| Params { pause: Duration::ZERO, ..*run.setup().params() };
-        !self.run.trace.is_long() && others(&self.run) == others(run)
+        can_find_losses(&self.run) && others(&self.run) == others(run)
     }
 
     /// The form of the picture. Each of two pictures is lower than a single one.
@@ -172,6 +171,13 @@ impl Scene {
         let captions: Vec<&str> = captions.collect();
         format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
     }
+}
+
+/// Finding the losses takes about a hundred runs of up to three leases, so these have to be short.
+fn can_find_losses(run: &Run) -> bool {
+    !run.trace.is_long()
+        && !run.repeats()
+        && run.setup().granted_lease() <= Duration::from_secs(300)
 }
 
 /// Limits are rounded up to a multiple of this.

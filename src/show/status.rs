@@ -3,7 +3,7 @@
 use super::phrases::owners;
 use super::run::Run;
 use crate::show::words::clients;
-use crate::sim::{ClientId, Time};
+use crate::sim::{ClientId, Time, Workload};
 
 /// Who has the lock, who only thinks so, and whose data is stored.
 pub fn status(run: &Run, at: Time) -> String {
@@ -20,6 +20,9 @@ pub fn status(run: &Run, at: Time) -> String {
         _ => format!(", but {} think that they have it", clients(&others)),
     };
     let stored = match run.saved.iter().rfind(|saved| saved.at <= at) {
+        _ if run.workload() == Workload::Cron => {
+            format!("E-mails so far: {}.", run.saved.partition_point(|it| it.at <= at))
+        }
         Some(saved) => format!("The storage has {} data.", owners(&saved.parts)),
         None => "The storage is empty.".into(),
     };

@@ -3,7 +3,7 @@
 use super::choice::Workload;
 use super::event::{Event, EventKind, GaveUp, Observer, Refusal, Write};
 use super::liveness::Liveness;
-use super::node::{ClientId, Token, Version};
+use super::node::{ClientId, Period, Token, Version};
 use super::outcome::{Guarantee, Outcome, RunEnd};
 use super::time::{Duration, Time};
 
@@ -74,6 +74,16 @@ impl Judge {
             count(|client| client.promised) > 1,
             count(|client| client.holds && client.dead) > 0,
         ]
+    }
+
+    /// Whether the e-mail of a period has arrived.
+    pub fn is_done(&self, period: Period) -> bool {
+        self.liveness.done.contains(period)
+    }
+
+    /// Since when a live client wants to work and nobody does, if that is so now.
+    pub fn idle_since(&self) -> Option<Time> {
+        self.liveness.idle_since
     }
 
     /// Who wrote the value that is stored now.

@@ -37,7 +37,7 @@ pub struct Liveness {
     holding: u8,
     frozen: u8,
     hung: u8,
-    idle_since: Option<Time>,
+    pub idle_since: Option<Time>,
     longest: Duration,
 }
 

@@ -46,6 +46,20 @@ impl OutcomeClass {
         OutcomeClass::Safe,
     ];
 
+    /// Whether real harm was done, and not only risked.
+    pub fn is_harmful(self) -> bool {
+        match self {
+            OutcomeClass::Corrupted
+            | OutcomeClass::Duplicated
+            | OutcomeClass::Stuck
+            | OutcomeClass::Interrupted => true,
+            OutcomeClass::AtRisk
+            | OutcomeClass::Incomplete
+            | OutcomeClass::Protected
+            | OutcomeClass::Safe => false,
+        }
+    }
+
     /// The word that stands for it in output for programs.
     pub fn word(self) -> &'static str {
         match self {

@@ -139,6 +139,11 @@ impl Params {
         }
     }
 
+    /// Whether `pause` can stand for the longest freeze of a client.
+    pub fn is_pause_freeze(&self) -> bool {
+        !self.is_pause_work() && !matches!(self.scenario, Scenario::Outage | Scenario::Late)
+    }
+
     /// Whether `pause` is the length of A's work.
     pub fn is_pause_work(&self) -> bool {
         matches!(self.job_of_a(), JobOfA::Works | JobOfA::Renews)

@@ -4,7 +4,7 @@
 use crate::link::{Ask, Query};
 use crate::show::phrases::seconds;
 use crate::sim::choice::choices;
-use crate::sim::{Duration, Params, Policy, ServiceKind};
+use crate::sim::{ClientId, Duration, Params, Policy, ServiceKind, Workload, limits};
 
 choices! {
     /// What happens if two clients work at once.
@@ -150,11 +150,16 @@ impl Advice {
 pub fn choose(system: System, lease: Duration) -> Advice {
     let Recipe { lock, check, libraries, template } = recipe(system);
     let unit = if template.contains("LEASE_SECONDS") { 1000 } else { 1 };
-    let lease = lease.round_up(Duration::from_millis(unit));
+    // No recipe takes a lock without expiry.
+    let lease =
+        lease.finite().unwrap_or(Params::default().lease).round_up(Duration::from_millis(unit));
     let code = template
         .replace("LEASE_SECONDS", &lease.to_string())
         .replace("LEASE_MILLIS", &lease.as_millis().to_string());
-    let run = lock.service().map(|service| example(service, check, lease));
+    let run = lock.service().map(|service| match system.harm {
+        Harm::Time => repeated_job(example(service, check, lease)),
+        Harm::Data => example(service, check, lease),
+    });
     let (says, why, caveat) = explain(system, lock);
     let granted = run.map_or(lease, |run| run.profile().granted_lease);
     let about_lock = match lock {
@@ -309,7 +314,18 @@ fn example(service: ServiceKind, storage: Policy, lease: Duration) -> Params {
         lease,
         ..Params::default()
     };
-    Params { pause: params.profile().granted_lease + Duration::from_secs(6), ..params }
+    Params {
+        pause: (params.profile().granted_lease + Duration::from_secs(6)).min(*limits::PAUSE.end()),
+        ..params
+    }
+}
+
+/// The same freeze in a scheduled job. B tries when A's lease is over, and does the job too.
+fn repeated_job(freeze: Params) -> Params {
+    let starts =
+        freeze.starts.with(ClientId::B, freeze.pause.saturating_sub(Duration::from_secs(3)));
+    let every = (freeze.pause * 2).clamp(freeze.every, *limits::EVERY.end());
+    Params { workload: Workload::Cron, starts, every, ..freeze }
 }
 
 choices! {

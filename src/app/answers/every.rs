@@ -26,11 +26,12 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
         all.resume();
     };
     let bad = move || search_input.get().map(|(_, bounds)| bounds.violation.in_words());
+    let policies = move || search_input.get().unwrap_or_default().0.params().workload.policies();
     let column = |&policy: &Policy| view! { <th scope="col">{policy_name(policy)}</th> };
     let rows = move || {
         let is_over = !is_searching.get();
         let cells = all.with(|table| table.cells().to_vec()).unwrap_or_default();
-        let row = move |&service: &ServiceKind| row(service, &cells, is_over);
+        let row = move |&service: &ServiceKind| row(service, policies(), &cells, is_over);
         ServiceKind::ALL.iter().map(row).collect_view()
     };
     view! {
@@ -47,7 +48,7 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
                     <thead>
                         <tr>
                             <th scope="col">"The storage checks"</th>
-                            {Policy::ALL.iter().map(column).collect_view()}
+                            {move || policies().iter().map(column).collect_view()}
                         </tr>
                     </thead>
                     <tbody>{rows}</tbody>
@@ -57,8 +58,13 @@ pub fn Every(page: Page, bounds: RwSignal<Bounds>, is_open: Memo<bool>) -> impl 
     }
 }
 
-fn row(service: ServiceKind, cells: &[Cell], is_over: bool) -> impl IntoView + use<> {
-    let cells = Policy::ALL.iter().map(|&policy| {
+fn row(
+    service: ServiceKind,
+    policies: &[Policy],
+    cells: &[Cell],
+    is_over: bool,
+) -> impl IntoView + use<> {
+    let cells = policies.iter().map(|&policy| {
         let found = cells.iter().find(|cell| {
             let params = cell.setup.params();
             (params.service, params.storage) == (service, policy)
@@ -80,7 +86,7 @@ fn cell(cell: Option<&Cell>, is_over: bool) -> AnyView {
         (words, Some(Counterexample { query, .. })) => {
             view! { <a href=["?", &query].concat()>{words}</a> }.into_any()
         }
-        (words, None) if findings.answer() == SearchAnswer::NothingAdded => words.into_any(),
+        (words, None) if findings.answer() != SearchAnswer::No => words.into_any(),
         (words, None) => view! { <b>{words}</b> }.into_any(),
     }
 }

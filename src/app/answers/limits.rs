@@ -6,10 +6,10 @@ use crate::app::background::{Background, Task};
 use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::{Change, Page};
-use crate::explore::limits::{ASSUMPTIONS, Report, Row};
+use crate::explore::limits::{ASSUMPTIONS, LeaseOffer, Report, Row};
 use crate::link::Query;
 use crate::show::phrases::seconds;
-use crate::sim::{Params, Renewal, Setup};
+use crate::sim::{Params, Setup};
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
@@ -31,9 +31,14 @@ impl Task for Report {
 /// The main answer, and the limits with the reader's lease and with the shortest one that fits.
 #[component]
 pub fn Limits(page: Page) -> impl IntoView {
-    let setup = Memo::new(move |_| Some(page.query.get().setup()));
+    // The first report is made at once, for the static HTML. The task begins with the first change.
+    let initial = untrack(|| page.query.get().setup());
+    let setup = Memo::new(move |before: Option<&Option<Setup>>| {
+        Some(page.query.get().setup())
+            .filter(|now| *now != initial || before.is_some_and(Option::is_some))
+    });
     let work = Background::<Report>::new(setup.into(), browser::is_visible("own"));
-    let first = Report::of(&untrack(|| page.query.get().setup()));
+    let first = Report::of(&initial);
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
     let shown = RwSignal::new(None::<Query>);
     Effect::watch(move || report.track(), move |(), _, _| shown.set(None), false);
@@ -95,28 +100,17 @@ fn table(report: &Report, shown: RwSignal<Option<Query>>) -> impl IntoView + use
 /// Applies the lease that fits, and changes nothing that the button does not name.
 #[component]
 fn UseLease(page: Page, report: Memo<Report>) -> impl IntoView {
-    let lease = move || {
-        report.with(|it| {
-            it.with_renewal.or(it
-                .lease
-                .length
-                .ok()
-                .filter(|lease| *lease != it.own.lease && !it.is_worse_for_run))
-        })
-    };
-    let renews = move || report.read().with_renewal.is_some();
+    let offer = Memo::new(move |_| report.read().offer());
     let apply = move |_| {
-        page.change(Change::Step, |params| {
-            params.lease = lease().unwrap_or(params.lease);
-            params.renew = if renews() { Renewal::On } else { params.renew };
-        });
+        if let Some(offer) = offer.get_untracked() {
+            page.change(Change::Step, |params| offer.apply(params));
+        }
         // The button is about to disappear.
         browser::focus("#limits-summary");
     };
     view! {
-        <button class="btn" data-id="use-lease" hidden=move || lease().is_none() on:click=apply>
-            {move || if renews() { "Renew a lease of " } else { "Use a lease of " }}
-            {move || lease().map(seconds)}
+        <button class="btn" data-id="use-lease" hidden=move || offer.get().is_none() on:click=apply>
+            {move || offer.get().map(LeaseOffer::says)}
         </button>
     }
 }

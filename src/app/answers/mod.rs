@@ -44,7 +44,7 @@ pub fn Answers(page: Page) -> impl IntoView {
 fn Question(
     open: RwSignal<Option<Inquiry>>,
     inquiry: Inquiry,
-    title: &'static str,
+    #[prop(into)] title: Signal<&'static str>,
     /// In a few words, and whether it is bad news.
     #[prop(into, optional)]
     answer: Signal<(String, bool)>,
@@ -83,6 +83,9 @@ fn Question(
 
 /// The check that keeps data safe with the lock of a run, in the words of a button.
 fn remedy(params: &Params) -> (&'static str, Params) {
+    if params.allows(Policy::Idempotent) {
+        return ("Use an idempotency key", Params { storage: Policy::Idempotent, ..*params });
+    }
     let fencing = Params { storage: Policy::Fencing, fence_reads: true, ..*params };
     match params.has_tokens() && fencing.guarantee() == Guarantee::Always {
         true => ("Turn on fencing tokens, for reads too", fencing),

@@ -10,11 +10,11 @@ use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::Page;
 use crate::explore::search::{
-    self, Bounds, Findings, Kinds, Scope, SearchAnswer, SearchSummary, SearchTable, SearchedFault,
+    self, Bounds, Findings, Kinds, SearchAnswer, SearchSummary, SearchTable, SearchedFault,
     Violation, in_plain_words, runs,
 };
 use crate::link::{Inquiry, Query};
-use crate::sim::{Params, Setup};
+use crate::sim::{Params, Setup, Workload};
 
 /// In which runs something is looked for, and how far.
 pub type SearchInput = (Setup, Bounds);
@@ -57,7 +57,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     // The search leaves the fault of the scenario out, so that its length makes no difference.
     let search_input = Memo::new(move |_| {
         let setup = page.query.get().setup();
-        (*Scope::new(&setup, Bounds::default()).base(), Bounds::default())
+        (search::base(&setup), Bounds::usual(Violation::worst(setup.params().workload)))
     });
     let usual = Background::<search::Search>::new(
         Signal::derive(move || Some(search_input.get())),
@@ -70,8 +70,13 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     let short = move || match found.get().map(|found| found.answer()) {
         Some(SearchAnswer::Yes) => ("Yes".into(), true),
         Some(SearchAnswer::No) => ("No".into(), false),
+        Some(SearchAnswer::Incomplete) => ("Incomplete".into(), false),
         Some(SearchAnswer::NothingAdded) => ("Not searched".into(), false),
         None => ("…".into(), false),
+    };
+    let title = move || match search_input.get().0.params().workload {
+        Workload::Update | Workload::Leader => "Does a search of common faults find lost data?",
+        Workload::Cron => "Does a search of common faults find a duplicate?",
     };
     let says = move || found.get().map(|found| in_plain_words(&search_input.get().0, &found));
     let is_open = Memo::new(move |_| open.get() == Some(Inquiry::Search));
@@ -84,7 +89,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
         <Question
             open
             inquiry=Inquiry::Search
-            title="Does a search of common faults find lost data?"
+            title=Signal::derive(title)
             answer=Signal::derive(short)
         >
             <div class="ans">
@@ -155,7 +160,7 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
 fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
     let bad = move |word: String| {
         if let Some(bad) = Violation::from_word(&word) {
-            bounds.update(|bounds| bounds.violation = bad);
+            bounds.update(|bounds| *bounds = bounds.looking_for(bad));
         }
     };
     let most = move |text: String| {
@@ -165,7 +170,8 @@ fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
     };
     let violations = Violation::ALL.iter().map(|&one| {
         let is_chosen = move || bounds.get().violation == one;
-        view! { <option value=one.word() selected=is_chosen>{one.in_words()}</option> }
+let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_chosen();
+        view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{one.in_words()}</option> }
     });
     let numbers = (0..=Bounds::MOST).map(|number| {
         let is_chosen = move || bounds.get().max_faults == number;

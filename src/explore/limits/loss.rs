@@ -1,10 +1,10 @@
-//! Whether one fault can lose data.
+//! Whether one fault can lose data. For a scheduled job, the loss is an e-mail that is sent twice.
 
-use super::freeze::Onset;
+use super::holder::Onset;
 use super::{A, B, MICROSECOND, aligned, first, setup, with_fault};
 use crate::sim::{
-    Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, ServerId, Start,
-    Time, Trace, limits,
+    Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, Route, ServerId,
+    Start, Starts, Time, Trace, Workload, limits,
 };
 
 /// Whether one fault can lose data.
@@ -32,24 +32,50 @@ impl Loss {
     }
 }
 
+/// Whether a run has the loss.
+pub fn is_in(outcome: &Outcome) -> bool {
+    outcome.lost_updates + outcome.duplicates > 0
+}
+
 /// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
-pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
+pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Loss {
     if lock.guarantee() == Guarantee::Always {
         return Loss::RuledOut;
     }
-    let loses = |run: &Params| Outcome::of(setup(*run)).lost_updates > 0;
+    let loses = |run: &Params| is_in(&Outcome::of(setup(*run)));
+    // The timers of a scheduled job are a part of its setup.
+    let is_scheduled = lock.workload == Workload::Cron;
+    if is_scheduled && loses(&Params { starts, ..lock }) {
+        return Loss::WithoutFault(Params { starts, ..lock });
+    }
     if loses(&lock) {
         return Loss::WithoutFault(lock);
     }
     let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
     // No check of the client's own can stop it there.
-    let lease = lock.profile().granted_lease;
+    let lease = lock.finite_lease();
     let at_write = Onset {
         run: aligned(lock, lease + lock.latency + MICROSECOND),
         start: after(Anchor::Write),
     };
     let gap = until_next_read(at_write).min(*limits::PAUSE.end());
     let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
+    if is_scheduled {
+        // A timer that fires after the release finds the lock free, however long the lease is.
+        let frozen = Onset { run: Params { starts, ..lock }, ..at_write };
+        let late = |length| {
+            with_fault(
+                frozen.run,
+                Fault {
+                    start: Start::At(Time::ZERO),
+                    kind: FaultKind::Pause { client: B, length },
+                },
+            )
+        };
+        let own = [frozen.frozen_for(freeze), late(freeze)].into_iter().find(loses);
+        let longer = || with_prompt_waiter(lock).filter(loses).map(Loss::ByFault);
+        return own.map(Loss::ByOwnFreeze).or_else(longer).unwrap_or(Loss::NotFound);
+    }
     if let Some(run) =
         own.into_iter().chain(own.into_iter().filter_map(with_prompt_waiter)).find(loses)
     {
@@ -66,7 +92,17 @@ pub fn find(lock: Params, worst: Onset, freeze: Duration) -> Loss {
         .into_iter()
         .filter(|fault| lock.has_place_for(fault))
         .flat_map(|fault| [lock, eager].map(|run| with_fault(run, fault)));
-    freezes.into_iter().chain(outages).find(loses).map_or(Loss::NotFound, Loss::ByFault)
+    let by = Some((lock.work + Duration::from_secs(1)).min(*limits::FAULT.end()));
+    let late = Fault {
+        start: after(Anchor::Write),
+        kind: FaultKind::Delay { client: A, route: Route::ToStorage, by },
+    };
+    freezes
+        .into_iter()
+        .chain(outages)
+        .chain([with_fault(lock, late)])
+        .find(loses)
+        .map_or(Loss::NotFound, Loss::ByFault)
 }
 
 /// The same run, but B asks at the very moment at which the first lock ends.
@@ -79,7 +115,10 @@ fn with_prompt_waiter(run: Params) -> Option<Params> {
 /// The freeze after which the write arrives just after the next holder's read. Then a fencing token
 /// on writes alone does not help either.
 fn until_next_read(onset: Onset) -> Duration {
-    let trace = Trace::of(setup(onset.frozen_for(*limits::PAUSE.end())));
+    // Only the first read counts, so a leader need not write on.
+    let run = onset.frozen_for(onset.run.finite_lease() + Duration::from_secs(180));
+    let renew = run.renewal();
+    let trace = Trace::of(setup(Params { workload: Workload::Update, renew, ..run }));
     let first = |client, is: fn(EventKind) -> bool| {
         trace.events.iter().find(|it| it.client() == Some(client) && is(it.kind)).map(|it| it.at)
     };

@@ -2,7 +2,7 @@
 //!
 //! All answers rest on the same assumptions, which [`ASSUMPTIONS`] tells the reader.
 
-mod freeze;
+mod holder;
 mod loss;
 mod takeover;
 mod words;
@@ -15,7 +15,7 @@ use crate::sim::{
     ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
     Starts, Time, World, limits,
 };
-use freeze::Holder;
+use holder::{Disruption, Holder};
 
 const A: ClientId = ClientId::A;
 const B: ClientId = ClientId::B;
@@ -34,10 +34,12 @@ pub struct Limit {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NoLimit {
-    /// The wait never ends.
+    /// The wait never ends, or the holder survives a fault of any length.
     Unbounded,
     /// No length works.
     Impossible,
+    /// The run that would tell is cut short.
+    Unknown,
 }
 
 /// The limits of a lock with one lease.
@@ -47,6 +49,8 @@ pub struct Limits {
     pub lease: Duration,
     /// The longest freeze that never costs the lock, in whole milliseconds.
     pub freeze: Limit,
+    /// The longest outage of the lock service that a holder always survives, in whole milliseconds.
+    pub outage: Limit,
     /// The longest time from the holder's crash until the next client has the lock.
     pub takeover: Limit,
     /// Whether one fault can lose data.
@@ -56,7 +60,7 @@ pub struct Limits {
 /// The answers for the lock of a link.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Report {
-    /// The reader's longest freeze: `pause`, or zero if the scenario uses that as A's work.
+    /// The reader's longest freeze: `pause`, or zero if the scenario uses that for something else.
     pub freeze: Duration,
     /// The limits with the reader's lease.
     pub own: Limits,
@@ -72,20 +76,33 @@ pub struct Report {
 }
 
 impl Report {
+    /// The lease that fits, if it is news and does no harm to the reader's own run.
+    pub fn offer(&self) -> Option<LeaseOffer> {
+        let fitting =
+            self.lease.length.ok().filter(|it| *it != self.own.lease && !self.is_worse_for_run);
+        let turns_renewal_on = self.with_renewal.is_some();
+        self.with_renewal.or(fitting).map(|lease| LeaseOffer { lease, turns_renewal_on })
+    }
+
     /// Works out all answers. The faults of the setup play no part in the limits.
     pub fn of(setup: &Setup) -> Report {
         let params = setup.as_custom();
-        let freeze = if params.is_pause_work() { Duration::ZERO } else { params.pause };
+        let freeze = if !setup.params().is_pause_freeze() { Duration::ZERO } else { params.pause };
         let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
         let shortest = shortest_lease(lock, freeze);
         let lease = shortest.unwrap_or(*limits::LEASE.end());
-        let (fitting, witness) = Limits::of(Params { lease, ..lock }, freeze);
-        let mut own = Limits::of(lock, freeze).0;
+        let advised = Params { lease, ..lock };
+        let fitting = shortest.map(|_| Limits::of(advised, params.starts, freeze));
+        let witness = fitting.as_ref().map_or_else(
+            || Holder::new(advised, Disruption::Freeze).longest().1.frozen_for(freeze),
+            |it| it.1,
+        );
+        let mut own = Limits::of(lock, params.starts, freeze).0;
         // The reader's own run is evidence too.
         let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
         if is_freeze
             && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound)
-            && Outcome::of(*setup).lost_updates > 0
+            && loss::is_in(&Outcome::of(*setup))
         {
             own.loss = Loss::ByOwnFreeze(params);
         }
@@ -96,48 +113,77 @@ impl Report {
             freeze,
             own,
             lease: Limit { length: shortest.ok_or(NoLimit::Impossible), witness },
-            fitting: shortest.map(|_| fitting),
+            fitting: fitting.map(|it| it.0),
             with_renewal: shortest
                 .is_none()
                 .then(|| shortest_lease(renewing, freeze))
                 .flatten()
-                .map(|it| it.max(lock.lease)),
+                .map(|it| it.max(lock.lease.finite().unwrap_or_default())),
         }
+    }
+}
+
+/// A lease that the reader can apply.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaseOffer {
+    /// The lease.
+    pub lease: Duration,
+    /// Whether renewal has to be turned on with it.
+    pub turns_renewal_on: bool,
+}
+
+impl LeaseOffer {
+    /// Changes nothing that the offer does not name.
+    pub fn apply(self, params: &mut Params) {
+        params.lease = self.lease;
+        if self.turns_renewal_on {
+            params.renew = Renewal::On;
+        }
+    }
+}
+
+fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {
+    match limit {
+        Ok(longest) => length <= longest,
+        Err(why) => why == NoLimit::Unbounded,
     }
 }
 
 impl Limits {
     /// Also returns the run with the reader's freeze at the worst moment.
-    fn of(lock: Params, freeze: Duration) -> (Limits, Params) {
-        let (length, worst) = Holder::new(lock).longest_freeze();
+    fn of(lock: Params, starts: Starts, freeze: Duration) -> (Limits, Params) {
+        let (longest, worst) = Holder::new(lock, Disruption::Freeze).limit();
         let limits = Limits {
             lease: lock.profile().granted_lease,
-            freeze: Limit {
-                length: length.ok_or(NoLimit::Impossible),
-                witness: worst.frozen_for(length.unwrap_or_default()),
-            },
+            freeze: longest,
+            outage: Holder::new(lock, Disruption::Outage).limit().0,
             takeover: takeover::longest(lock),
-            loss: loss::find(lock, worst, freeze),
+            loss: loss::find(lock, starts, worst, freeze),
         };
         (limits, worst.frozen_for(freeze))
     }
 
     /// Whether a freeze of this length never costs the lock.
     pub fn survives(&self, freeze: Duration) -> bool {
-        self.freeze.length.is_ok_and(|longest| freeze <= longest)
+        covers(self.freeze.length, freeze)
     }
 }
 
 fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
-    let longest = *limits::LEASE.end();
-    let leases: Vec<Duration> =
-        (1..).map(Duration::from_secs).take_while(|it| *it <= longest).collect();
-    let is_too_short = |&lease: &Duration| !Holder::new(Params { lease, ..lock }).survives(freeze);
+    let longest = limits::LEASE.end().as_millis() / 1_000;
+    let holder = |lease| Holder::new(Params { lease, ..lock }, Disruption::Freeze);
+    let survives = |seconds: &u64| holder(Duration::from_secs(*seconds)).survives(freeze);
+    // Runs with a long lease are slow, so short ones are tried first.
+    let powers = (0..=longest.ilog2()).map(|power| 1 << power);
+    let mut enough = powers.chain([longest]).find(survives)?;
+    let mut too_short = enough / 2;
+    while enough > too_short + 1 {
+        let middle = too_short.midpoint(enough);
+        if survives(&middle) { enough = middle } else { too_short = middle }
+    }
     // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
-    let fits = |&lease: &Duration| {
-        Holder::new(Params { lease, ..lock }).longest_freeze().0 >= Some(freeze)
-    };
-    let lease = leases[leases.partition_point(is_too_short)..].iter().copied().find(fits)?;
+    let fits = |&lease: &Duration| covers(holder(lease).longest().0, freeze);
+    let lease = (enough..=longest).take(120).map(Duration::from_secs).find(fits)?;
     // A service may grant more than was asked for.
     let lease = lease.max(Params { lease, ..lock }.profile().granted_lease);
     let own = lock.profile().granted_lease;
@@ -162,7 +208,10 @@ fn excess_delay(lock: Params) -> Duration {
 fn aligned(run: Params, elapsed: Duration) -> Params {
     let shift = elapsed.round_up(run.profile().cycle).saturating_sub(elapsed);
     let later = |starts: Starts, client| {
-        starts.with(client, run.starts.of(client).since(Time::ZERO) + shift)
+        starts.with(
+            client,
+            (run.starts.of(client).since(Time::ZERO) + shift).min(*limits::START.end()),
+        )
     };
     Params { starts: setup(run).clients().fold(run.starts, later), ..run }
 }

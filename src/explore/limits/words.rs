@@ -1,13 +1,15 @@
 //! The limits in words, for the page and the command line.
 
-use super::{Limits, Loss, Report};
+use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report};
 use crate::show::phrases::seconds;
-use crate::sim::{Duration, Params};
+use crate::show::words::exact;
+use crate::sim::{Duration, Params, Workload};
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
     run takes the lock once: with more clients in a queue, you may need a longer lease. Leases are \
-    tried in whole seconds. Add a safety margin of your own.";
+    tried in whole seconds. A longer lease can outlast a longer outage, at the price of a \
+    longer wait after a crash. Add a safety margin of your own.";
 
 /// One answer in the table of limits.
 pub struct Row {
@@ -21,13 +23,47 @@ pub struct Row {
     pub witness: Option<Params>,
 }
 
+impl LeaseOffer {
+    /// The words on its button.
+    pub fn says(self) -> String {
+        let verb = if self.turns_renewal_on { "Renew" } else { "Use" };
+        format!("{verb} a lease of {}", unbroken(self.lease))
+    }
+}
+
+fn answer(limit: Limit, unbounded: &str, say: impl Fn(Duration) -> String) -> String {
+    match limit.length {
+        Ok(length) => say(length),
+        Err(NoLimit::Unbounded) => unbounded.into(),
+        Err(NoLimit::Impossible) => "none".into(),
+        Err(NoLimit::Unknown) => "not known".into(),
+    }
+}
+
+fn tenths(length: Duration) -> Duration {
+    Duration::from_millis(length.as_millis() / 100 * 100)
+}
+
+fn unbroken(length: Duration) -> String {
+    exact(length).replace(' ', "\u{a0}")
+}
+
 impl Report {
+    fn is_scheduled(&self) -> bool {
+        self.lease.witness.workload == Workload::Cron
+    }
+
     /// The main answer, and what follows from it.
     pub fn summary(&self) -> (String, String) {
-        let freeze = format!("A freeze of {}\u{a0}s", self.freeze);
+        let freeze = format!("A freeze of {}", unbroken(self.freeze));
+        let sends = self.is_scheduled();
         let title = match self.own.loss {
+            Loss::WithoutFault(_) if sends => {
+                "The e-mail is sent twice even without a freeze.".into()
+            }
+            Loss::ByOwnFreeze(_) if sends => format!("{freeze} can send the e-mail twice."),
             Loss::WithoutFault(_) => "You lose data even without a freeze.".into(),
-            _ if self.own.freeze.length.is_err() => {
+            _ if !self.own.survives(Duration::ZERO) => {
                 "You can lose the lock even without a freeze.".into()
             }
             Loss::ByOwnFreeze(_) => format!("{freeze} can lose your data."),
@@ -36,6 +72,8 @@ impl Report {
             _ => format!("{freeze} can cost you the lock."),
         };
         let data = match self.own.loss {
+            Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
+            _ if sends => "No lease rules out a second e-mail. An idempotency key does.",
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
                 "A longer lease only moves the limit. The right check at the storage prevents the loss."
             }
@@ -63,14 +101,14 @@ impl Report {
     }
 
     /// The answers for one lease.
-    pub fn rows(&self, limits: &Limits) -> [Row; 3] {
+    pub fn rows(&self, limits: &Limits) -> [Row; 4] {
         let survives = limits.survives(self.freeze);
         let rounded_down = |length: Duration| {
-            let tenths = Duration::from_millis(length.as_millis() / 100 * 100);
+            let tenths = tenths(length);
             // Rounding must not make it look too short for the reader's freeze.
-            format!("{}\u{a0}s", if survives { tenths.max(self.freeze) } else { tenths })
+            unbroken(if survives { tenths.max(self.freeze) } else { tenths })
         };
-        let rounded_up = |length: Duration| seconds(length.round_up(Duration::from_millis(100)));
+        let rounded_up = |length: Duration| unbroken(length.round_up(Duration::from_millis(100)));
         let loss = match limits.loss {
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) | Loss::ByFault(_) => "Yes",
             Loss::RuledOut => "No",
@@ -79,18 +117,28 @@ impl Report {
         [
             Row {
                 question: "Longest freeze that never costs the lock",
-                answer: limits.freeze.length.map_or("none".into(), rounded_down),
+                answer: answer(limits.freeze, "any", rounded_down),
                 is_bad: !survives,
                 witness: Some(limits.freeze.witness),
             },
             Row {
+                question: "Longest outage that a holder survives",
+                answer: answer(limits.outage, "any", |length| unbroken(tenths(length))),
+                is_bad: limits.outage.length == Err(NoLimit::Impossible),
+                witness: Some(limits.outage.witness),
+            },
+            Row {
                 question: "Longest wait after a crash",
-                answer: limits.takeover.length.map_or("endless".into(), rounded_up),
+                answer: answer(limits.takeover, "endless", rounded_up),
                 is_bad: limits.takeover.length.is_err(),
                 witness: Some(limits.takeover.witness),
             },
             Row {
-                question: "Can one fault lose data?",
+                question: if self.is_scheduled() {
+                    "Can the e-mail be sent twice?"
+                } else {
+                    "Can one fault lose data?"
+                },
                 answer: loss.into(),
                 is_bad: limits.loss.witness().is_some(),
                 witness: limits.loss.witness(),

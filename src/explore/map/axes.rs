@@ -41,7 +41,7 @@ impl Setting {
     /// Its value in a run. `None`: it makes no difference there.
     pub fn of(self, params: &Params) -> Option<Duration> {
         match self {
-            Setting::Lease => Some(params.lease),
+            Setting::Lease => params.lease.finite(),
             Setting::Pause if (PAUSE.matters)(params) => Some(params.pause),
             Setting::Pause => first_length(params).map(|(_, length)| length),
             Setting::Work => Some(params.work),
@@ -70,7 +70,9 @@ impl Setting {
             return limits::FAULT.into_inner();
         }
         match &self.key().kind {
-            Kind::Seconds(range) | Kind::Millis(range) => (*range.start(), *range.end()),
+            Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
+                (*range.start(), *range.end())
+            }
             Kind::Choice(_)
             | Kind::Integer(_)
             | Kind::Switch
@@ -89,7 +91,8 @@ impl Setting {
         let own = self.of(params).unwrap_or_default();
         let pause = Setting::Pause.of(params).unwrap_or_default();
         let (times, parts_of) = BEYOND;
-        let around = params.lease.max(pause) * times / parts_of;
+        let around = Setting::Lease.of(params).unwrap_or(params.finite_lease()).max(pause) * times
+            / parts_of;
         let beyond = own * times / parts_of;
         let far = match self {
             Setting::Lease | Setting::Pause | Setting::Work => around.max(beyond),
@@ -98,9 +101,14 @@ impl Setting {
         let parts = u64::from(parts);
         // An axis that reaches the greatest possible value ends exactly there.
         let step = match far < most {
-            true => round_up(far / parts, |_| true),
+            true => round_up(far / parts),
             false => {
-                round_up(most / parts, |step| most.as_micros().is_multiple_of(step.as_micros()))
+                let divides = |step: Duration| most.as_micros().is_multiple_of(step.as_micros());
+                (1..=parts)
+                    .rev()
+                    .map(|parts| Duration::from_millis((most / parts).as_millis()))
+                    .find(|step| divides(*step))
+                    .unwrap_or(most)
             }
         };
         // If the value of the run is below the first round one, the axis begins with it.
@@ -123,15 +131,23 @@ fn first_length(params: &Params) -> Option<(usize, Duration)> {
         | Scenario::Crash
         | Scenario::Partition
         | Scenario::ClockJump
-        | Scenario::Failover => return None,
+        | Scenario::Failover
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late => return None,
     };
     let lengths = faults.iter().enumerate().map(|(place, fault)| match fault.kind {
-        FaultKind::Pause { length, .. } => Some((place, length)),
+        FaultKind::Pause { length, .. } | FaultKind::Outage { length } => Some((place, length)),
         FaultKind::Delay { by: length, .. }
         | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
+        | FaultKind::Hang { length, .. }
         | FaultKind::Split { length, .. } => length.map(|length| (place, length)),
         FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
         | FaultKind::Jump { .. }
         | FaultKind::SetClock { .. }
         | FaultKind::Failover => None,
@@ -146,12 +162,15 @@ fn with_first_length(params: &Params, value: Duration) -> FaultList {
     };
     let mut faults: Vec<_> = params.faults.iter().copied().collect();
     match &mut faults[place].kind {
-        FaultKind::Pause { length, .. } => *length = value,
+        FaultKind::Pause { length, .. } | FaultKind::Outage { length } => *length = value,
         FaultKind::Delay { by: length, .. }
         | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
+        | FaultKind::Hang { length, .. }
         | FaultKind::Split { length, .. } => *length = Some(value),
         FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
         | FaultKind::Jump { .. }
         | FaultKind::SetClock { .. }
         | FaultKind::Failover => {}
@@ -159,15 +178,14 @@ fn with_first_length(params: &Params, value: Duration) -> FaultList {
     faults.iter().collect()
 }
 
-/// Rounds up to the next of 1, 2, 3, 4, 5, 6, 8, 10, 15, 20, 25, 30, 40 and so on milliseconds that
-/// fits.
-fn round_up(length: Duration, fits: impl Fn(Duration) -> bool) -> Duration {
+/// Rounds up to the next of 1, 2, 3, 4, 5, 6, 8, 10, 15, 20, 25, 30, 40 and so on milliseconds.
+fn round_up(length: Duration) -> Duration {
     let mut tenths = 100;
     loop {
         for times in [10, 15, 20, 25, 30, 40, 50, 60, 80] {
             let step = Duration::from_micros(tenths * times);
             let is_whole = step.as_micros().is_multiple_of(1_000);
-            if is_whole && step >= length && fits(step) {
+            if is_whole && step >= length {
                 return step;
             }
         }
@@ -301,8 +319,8 @@ mod tests {
         assert_eq!(of(Setting::Work, lease, pause), all("0", "0.2", "20"));
         assert_eq!(of(Setting::Latency, lease, pause), all("0", "0.02", "2"));
         let (least, most) = (*limits::LEASE.start(), *limits::PAUSE.end());
-        assert_eq!(of(Setting::Lease, least, most), all("0.5", "1.5", "119"));
-        assert_eq!(of(Setting::Pause, least, most), all("0", "3", "300"));
+        assert_eq!(of(Setting::Lease, least, most), all("0.5", "1728", "171072.5"));
+        assert_eq!(of(Setting::Pause, least, most), all("0", "1728", "172800"));
         assert_eq!(of(Setting::Latency, least, Duration::ZERO), all("0", "0.002", "0.2"));
     }
 

@@ -235,8 +235,10 @@ impl Chart {
 /// The ground of a headline, and the ink of its pattern.
 fn inks(class: OutcomeClass) -> (Ink, Ink) {
     match class {
-        OutcomeClass::Corrupted => (Ink::BadSoft, Ink::Bad),
+        OutcomeClass::Corrupted | OutcomeClass::Duplicated => (Ink::BadSoft, Ink::Bad),
         OutcomeClass::AtRisk => (Ink::Paper, Ink::Line),
+        OutcomeClass::Interrupted => (Ink::Mute, Ink::Line),
+        OutcomeClass::Incomplete => (Ink::Ink, Ink::Line),
         OutcomeClass::Stuck => (Ink::Line, Ink::Line),
         OutcomeClass::Protected => (Ink::Hair, Ink::Line),
         OutcomeClass::Safe => (Ink::Soft, Ink::Line),

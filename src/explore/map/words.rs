@@ -5,9 +5,10 @@ use super::axes::{Axes, Range, Setting};
 use super::sweep::Cross;
 use crate::link::schema::PAUSE;
 use crate::show::words::{
-    class_meaning, grouped, list, policy_name, rounded, scenario_name, service_name, stored_name,
+    class_meaning, exact, grouped, list, policy_name, rounded, scenario_name, service_name,
+    stored_name,
 };
-use crate::sim::{Boundary, Duration, OutcomeClass, Params, Setup};
+use crate::sim::{Boundary, Duration, OutcomeClass, Params, Scenario, Setup, Workload};
 
 /// What a setting of a run is called.
 fn name(setting: Setting, params: &Params) -> &'static str {
@@ -23,6 +24,8 @@ fn name(setting: Setting, params: &Params) -> &'static str {
 /// The title of its axis.
 pub fn title(setting: Setting, params: &Params) -> &'static str {
     match setting {
+        Setting::Pause if params.scenario == Scenario::Late => "B is late by",
+        Setting::Pause if params.scenario == Scenario::Outage => "The outage lasts",
         Setting::Pause if (PAUSE.matters)(params) => "A is away for",
         Setting::Lease | Setting::Pause | Setting::Work | Setting::Latency => name(setting, params),
     }
@@ -31,7 +34,7 @@ pub fn title(setting: Setting, params: &Params) -> &'static str {
 /// A value of a setting with its unit.
 pub fn value(setting: Setting, value: Duration) -> String {
     match setting {
-        Setting::Lease | Setting::Pause | Setting::Work => format!("{} s", rounded(value)),
+        Setting::Lease | Setting::Pause | Setting::Work => exact(value),
         Setting::Latency => format!("{} ms", value * 1_000),
     }
 }
@@ -88,6 +91,9 @@ pub fn cell_in_words(map: &Map, cell: (usize, usize)) -> String {
     };
     let (across, up) = (said(map.axes.across), said(map.axes.up));
     let ends = class_meaning(class);
+    if params.workload == Workload::Cron {
+        return format!("{across}, {}: {ends}.", lower(&up));
+    }
     format!("{across}, {}: {ends}. Stored in the end: {}.", lower(&up), stored_name(stored))
 }
 

@@ -3,7 +3,7 @@
 use super::scope::Scope;
 use crate::link::{Details, Inquiry};
 use crate::sim::choice::choices;
-use crate::sim::{ClockSetting, Failover, LeaseClock, Outcome, Setup};
+use crate::sim::{ClockSetting, Failover, LeaseClock, Outcome, Setup, Workload};
 
 choices! {
     /// What can go wrong in a run.
@@ -18,10 +18,55 @@ choices! {
         Overwritten = "overwritten",
         /// An accepted write is based on an older value than the stored one.
         LostUpdate = "lost-update",
+        /// The e-mail of a period is accepted twice.
+        Duplicate = "duplicate",
+        /// Nobody does the job of a period.
+        Missed = "missed",
+        /// Work is left that nobody ever does.
+        Stuck = "stuck",
+        /// A leader gives up while the lock is still its own.
+        Stepdown = "stepdown",
     }
 }
 
 impl Violation {
+    /// The worst that can happen in a workload.
+    pub fn worst(workload: Workload) -> Violation {
+        match workload {
+            Workload::Update | Workload::Leader => Violation::LostUpdate,
+            Workload::Cron => Violation::Duplicate,
+        }
+    }
+
+    /// Whether it can happen in a workload at all.
+    pub fn applies_to(self, workload: Workload) -> bool {
+        match self {
+            Violation::BeliefOverlap
+            | Violation::LeaseOverlap
+            | Violation::Late
+            | Violation::Stuck => true,
+            Violation::Overwritten | Violation::LostUpdate => workload != Workload::Cron,
+            Violation::Duplicate | Violation::Missed => workload == Workload::Cron,
+            Violation::Stepdown => workload == Workload::Leader,
+        }
+    }
+
+    /// The faults that are tried by default. Outages, hangs and stops mostly harm progress.
+    pub fn usual_kinds(self) -> Kinds {
+        match self {
+            Violation::BeliefOverlap
+            | Violation::LeaseOverlap
+            | Violation::Late
+            | Violation::Overwritten
+            | Violation::LostUpdate
+            | Violation::Duplicate => Kinds::USUAL,
+            Violation::Missed | Violation::Stuck | Violation::Stepdown => Kinds::USUAL
+                .with(SearchedFault::Outage, true)
+                .with(SearchedFault::Hang, true)
+                .with(SearchedFault::Stop, true),
+        }
+    }
+
     /// Whether it happened in a run.
     pub fn is_in(self, outcome: &Outcome) -> bool {
         match self {
@@ -30,6 +75,10 @@ impl Violation {
             Violation::Late => outcome.late_accepted > 0,
             Violation::Overwritten => outcome.overwritten > 0,
             Violation::LostUpdate => outcome.lost_updates > 0,
+            Violation::Duplicate => outcome.duplicates > 0,
+            Violation::Missed => outcome.missed > 0,
+            Violation::Stuck => outcome.is_stuck(),
+            Violation::Stepdown => outcome.stepdowns > 0,
         }
     }
 
@@ -41,6 +90,10 @@ impl Violation {
             Violation::Late => "a late write is accepted",
             Violation::Overwritten => "a late write replaces newer data",
             Violation::LostUpdate => "data is lost",
+            Violation::Duplicate => "an e-mail is sent twice",
+            Violation::Missed => "a job does not run",
+            Violation::Stuck => "the work is stuck for ever",
+            Violation::Stepdown => "a leader gives up while it has the lock",
         }
     }
 }
@@ -68,6 +121,14 @@ choices! {
         Back = "back",
         /// The lock service fails over, and a client still talks to the old server.
         Split = "split",
+        /// The lock service answers nobody for a while.
+        Outage = "outage",
+        /// A client's work hangs, and its library goes on.
+        Hang = "hang",
+        /// A client is shut down in good order.
+        Stop = "stop",
+        /// The lock is taken from a client.
+        Revoke = "revoke",
     }
 }
 
@@ -85,6 +146,10 @@ impl SearchedFault {
             SearchedFault::Lose => "a lost message",
             SearchedFault::Back => "a client’s clock that is set back",
             SearchedFault::Split => "an old server that lives on",
+            SearchedFault::Outage => "an outage of the lock service",
+            SearchedFault::Hang => "work that hangs",
+            SearchedFault::Stop => "a shutdown of a client",
+            SearchedFault::Revoke => "a lock that is taken away",
         }
     }
 }
@@ -100,7 +165,7 @@ impl Kinds {
     /// All of them.
     pub const ALL: Kinds = Kinds(u16::MAX >> (u16::BITS as usize - SearchedFault::ALL.len()));
     /// The kinds that are tried by default. Lost messages are not, because there are so many of
-    /// them, and the last two kinds are rare.
+    /// them, and the later kinds seldom lose data.
     pub(crate) const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
     /// None of them.
     pub const NONE: Kinds = Kinds(0);
@@ -184,13 +249,29 @@ pub struct Bounds {
 
 impl Default for Bounds {
     fn default() -> Bounds {
-        Bounds { violation: Violation::LostUpdate, max_faults: 1, kinds: Kinds::USUAL }
+        Bounds::usual(Violation::LostUpdate)
     }
 }
 
 impl Bounds {
     /// How many faults can be added at the most.
     pub const MOST: u8 = 4;
+
+    /// The same for another violation. Kinds of faults that were not chosen by hand follow it.
+    #[must_use]
+    pub fn looking_for(self, violation: Violation) -> Bounds {
+        let is_usual = self.kinds == self.violation.usual_kinds();
+        Bounds {
+            violation,
+            kinds: if is_usual { violation.usual_kinds() } else { self.kinds },
+            ..self
+        }
+    }
+
+    /// One fault of the usual kinds.
+    pub fn usual(violation: Violation) -> Bounds {
+        Bounds { violation, max_faults: 1, kinds: violation.usual_kinds() }
+    }
 
     /// Reads what [`Bounds::print`] writes: `overwritten:2:pause.delay`. What is missing at the end
     /// is as by default.
@@ -202,7 +283,7 @@ impl Bounds {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
         if let Some(word) = parts.next() {
-            bounds.violation = Bounds::read_violation(word)?;
+            bounds = Bounds::usual(Bounds::read_violation(word)?);
         }
         if let Some(number) = parts.next() {
             bounds.max_faults = Bounds::read_max_faults(number)?;
@@ -245,7 +326,7 @@ impl Bounds {
     /// Writes the bounds for a link.
     pub fn print(&self) -> String {
         let mut text = format!("{}:{}", self.violation.word(), self.max_faults);
-        if self.kinds != Kinds::USUAL {
+        if self.kinds != self.violation.usual_kinds() {
             let kinds: Vec<&str> = self.kinds.iter().map(SearchedFault::word).collect();
             let kinds = if kinds.is_empty() { NO_KIND.into() } else { kinds.join(".") };
             text = format!("{text}:{kinds}");
@@ -281,7 +362,11 @@ fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
         | SearchedFault::Crash
         | SearchedFault::Delay
         | SearchedFault::Partition
-        | SearchedFault::Lose => true,
+        | SearchedFault::Lose
+        | SearchedFault::Outage
+        | SearchedFault::Hang
+        | SearchedFault::Stop
+        | SearchedFault::Revoke => true,
         SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
         // Most clients never look at their clock.
         SearchedFault::Back => {

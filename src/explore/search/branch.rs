@@ -1,11 +1,15 @@
 //! One way through the search: a running world, and the faults that were started in it.
 
+mod beginning;
+
+pub use beginning::Beginning;
+
 use super::bounds::{Bounds, Violation};
-use super::injected::{InjectedFault, Size, extent, is_same_place};
+use super::injected::{InjectedFault, Size, extent};
 use super::monitor::{Clients, Monitor, Status};
+use super::symmetry::{Servers, server_of};
 use crate::sim::{
-    Anchor, Attempt, ClientId, Duration, Fault, FaultKind, Node, Route, RunEnd, ServerId, Setup,
-    Start, Time, World, limits,
+    Anchor, ClientId, Duration, Ending, Fault, FaultKind, Node, Setup, Start, Time, Workload, World,
 };
 
 /// A place in a run at which faults can begin and end.
@@ -18,86 +22,12 @@ pub enum InjectionPoint {
     Write { client: ClientId, is_first: bool },
 }
 
-/// Whether a fault is to begin at a place.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Beginning {
-    /// It can begin, and makes a run of its own.
-    Possible,
-    /// It cannot.
-    Impossible,
-    /// It would have the same effect if it began at the place before.
-    SameAsPrevious,
-    /// It would have the same effect if it began at the next place.
-    SameAsNext,
-}
-
-impl Beginning {
-    fn later_unless(matters: bool) -> Beginning {
-        if matters { Beginning::Possible } else { Beginning::SameAsNext }
-    }
-
-    fn earlier_unless(matters: bool) -> Beginning {
-        if matters { Beginning::Possible } else { Beginning::SameAsPrevious }
-    }
-}
-
 /// To whom something may have happened between two places.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct Activity {
     clients: Clients,
     service: bool,
     storage: bool,
-}
-
-/// Some lock servers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Servers(u8);
-
-impl Servers {
-    /// The servers that behave alike, because no fault of the setup hits a single one of them. With
-    /// jitter there are none, because the messages of each take their own time.
-    fn alike(setup: &Setup) -> Servers {
-        let mut servers = Servers(0);
-        if setup.params().jitter.is_zero() {
-            servers.0 = (1 << setup.servers()) - 1;
-        }
-        for fault in setup.faults() {
-            if let Some(server) = server_of(fault.kind) {
-                servers.remove(server);
-            }
-        }
-        servers
-    }
-
-    fn remove(&mut self, server: ServerId) {
-        self.0 &= !(1 << server.index());
-    }
-
-    fn contains(self, server: ServerId) -> bool {
-        self.0 & 1 << server.index() != 0
-    }
-
-    fn is_first(self, server: ServerId) -> bool {
-        self.0.trailing_zeros() as usize == server.index()
-    }
-
-    fn count(self) -> u32 {
-        self.0.count_ones()
-    }
-}
-
-/// The server to which a fault happens, if it is one of several.
-fn server_of(kind: FaultKind) -> Option<ServerId> {
-    match kind {
-        FaultKind::Partition { server, .. } => server,
-        FaultKind::Delay { route, .. } => route.server(),
-        FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => Some(server),
-        FaultKind::Pause { .. }
-        | FaultKind::Crash { .. }
-        | FaultKind::SetClock { .. }
-        | FaultKind::Failover
-        | FaultKind::Split { .. } => None,
-    }
 }
 
 fn is_server(node: Node) -> bool {
@@ -109,11 +39,13 @@ fn is_server(node: Node) -> bool {
 pub struct Branch {
     world: World,
     monitor: Monitor,
-    /// The last attempt in which each client has come to its write.
-    at_write: [Option<Attempt>; ClientId::MOST],
+    /// The number of the last write to which each client has come.
+    at_write: [Option<u32>; ClientId::MOST],
     faults: [Option<InjectedFault>; Bounds::MOST as usize],
     /// The servers that are alike.
     alike: Servers,
+    /// Whether the workload repeats. Then the time of a fault also decides when the run ends.
+    repeats: bool,
     /// What may have happened since the place before.
     since: Activity,
     /// How many schedules it stands for.
@@ -130,6 +62,7 @@ impl Branch {
             faults: [None; Bounds::MOST as usize],
             alike: Servers::alike(&setup),
             since: Activity { clients: Clients::ALL, service: true, storage: true },
+            repeats: setup.params().workload != Workload::Update,
             weight: 1,
         }
     }
@@ -137,7 +70,7 @@ impl Branch {
     /// Makes the search try each server by itself.
     #[cfg(test)]
     pub fn tell_servers_apart(&mut self) {
-        self.alike = Servers(0);
+        self.alike = Servers::default();
     }
 
     /// How many faults have begun.
@@ -188,11 +121,19 @@ impl Branch {
         self.world.step(&mut self.monitor)
     }
 
-    /// The verdict on the run, which is over.
+    /// The verdict on the run, which is over. It stays open if the run was cut short.
     pub fn final_status(&self, bad: Violation) -> Status {
-        let end = RunEnd { at: self.world.now(), ..RunEnd::default() };
-        let outcome = self.monitor.judge().clone().conclude(end);
-        if bad.is_in(&outcome) { Status::Bad } else { Status::Good }
+        let outcome = self.monitor.judge().clone().conclude(self.world.end());
+        match outcome.ending {
+            _ if bad.is_in(&outcome) => Status::Bad,
+            Ending::Complete | Ending::Deadlock => Status::Good,
+            Ending::CutShort => Status::Open,
+        }
+    }
+
+    /// Whether the run has left out steps.
+    pub fn has_gaps(&self) -> bool {
+        self.monitor.has_gaps
     }
 
     /// The place at which the run stands, if faults can begin or end there.
@@ -200,9 +141,9 @@ impl Branch {
         let writer = self
             .world
             .about_to_write()
-            .find(|(id, attempt)| self.at_write[id.index()] != Some(*attempt));
-        if let Some((client, attempt)) = writer {
-            let is_first = self.at_write[client.index()].replace(attempt).is_none();
+            .find(|(id, write)| self.at_write[id.index()] != Some(*write));
+        if let Some((client, write)) = writer {
+            let is_first = self.at_write[client.index()].replace(write).is_none();
             return Some(InjectionPoint::Write { client, is_first });
         }
         self.world.next_at().filter(|at| *at > self.world.now()).map(InjectionPoint::Step)
@@ -244,95 +185,6 @@ impl Branch {
         if self.alike.is_first(server) { self.alike.count().into() } else { 0 }
     }
 
-    /// Whether a fault of this kind is to begin here.
-    pub fn beginning(&self, kind: FaultKind, here: InjectionPoint) -> Beginning {
-        let at = match here {
-            InjectionPoint::Step(at) => at,
-            InjectionPoint::Write { .. } => self.world.now(),
-        };
-        let goes_on = |begun: &InjectedFault| is_same_place(begun.kind, kind) && begun.goes_on(at);
-        if at > limits::LATEST || self.faults.iter().flatten().any(goes_on) {
-            return Beginning::Impossible;
-        }
-        match here {
-            InjectionPoint::Step(_) => self.beginning_before_a_step(kind),
-            InjectionPoint::Write { client: writer, is_first } => match kind {
-                FaultKind::Pause { client, .. } | FaultKind::Crash { client }
-                    if client == writer && is_first =>
-                {
-                    Beginning::Possible
-                }
-                FaultKind::Delay { client, route: Route::ToStorage, .. } if client == writer => {
-                    Beginning::Possible
-                }
-                FaultKind::Pause { .. }
-                | FaultKind::Crash { .. }
-                | FaultKind::Delay { .. }
-                | FaultKind::Partition { .. }
-                | FaultKind::Jump { .. }
-                | FaultKind::SetClock { .. }
-                | FaultKind::ServerCrash { .. }
-                | FaultKind::Failover
-                | FaultKind::Split { .. } => Beginning::Impossible,
-            },
-        }
-    }
-
-    fn beginning_before_a_step(&self, kind: FaultKind) -> Beginning {
-        match kind {
-            FaultKind::Pause { client, .. } | FaultKind::Crash { client }
-                if self.world.is_done(client) =>
-            {
-                Beginning::Impossible
-            }
-            // A pause has no effect until something happens to the client, unless the client is
-            // working.
-            FaultKind::Pause { client, .. } => {
-                let concerned = self.world.may_concern(|node| node == Node::Client(client));
-                Beginning::later_unless(concerned || self.world.is_working(client))
-            }
-            // If nothing reaches the client, its time of death makes no difference.
-            FaultKind::Crash { client } => {
-                Beginning::earlier_unless(self.since.clients.contains(client))
-            }
-            // If nothing is sent, the time of the cut makes no difference.
-            FaultKind::Partition { client, length: Some(_), .. } => {
-                let is_end = |node| is_server(node) || node == Node::Client(client);
-                Beginning::later_unless(self.world.may_concern(is_end))
-            }
-            FaultKind::Partition { client, length: None, .. } => {
-                let since = self.since;
-                Beginning::earlier_unless(since.service || since.clients.contains(client))
-            }
-            // The time of a clock jump makes no difference until a server looks at the clock, or a
-            // write arrives that may be late because of the jump.
-            FaultKind::Jump { .. } if self.world.steps_clocks() => {
-                Beginning::earlier_unless(self.since.service || self.since.storage)
-            }
-            FaultKind::Delay { client, route, .. } => {
-                let sends = |sender: Node| self.world.may_concern(|node| node == sender);
-                // As long as no message is sent, it makes no difference when the loss begins.
-                match route {
-                    Route::ToStorage => Beginning::Impossible,
-                    Route::FromStorage => Beginning::later_unless(sends(Node::Storage)),
-                    Route::ToService(_) => Beginning::later_unless(sends(Node::Client(client))),
-                    Route::FromService(_) => {
-                        Beginning::later_unless(self.world.may_concern(is_server))
-                    }
-                }
-            }
-            // A client that is done does not look at its clock any more.
-            FaultKind::SetClock { client, .. } if self.world.is_done(client) => {
-                Beginning::Impossible
-            }
-            FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Failover
-            | FaultKind::Split { .. } => Beginning::Possible,
-        }
-    }
-
     /// Lets a fault begin here.
     pub fn begin(&mut self, kind: FaultKind, here: InjectionPoint) {
         let (at, start) = match here {
@@ -363,14 +215,18 @@ impl Branch {
     /// ends.
     pub fn has_effect(&self, number: usize) -> bool {
         self.open(number).is_some_and(|begun| match begun.kind {
-            FaultKind::Pause { client, .. } => self.world.has_held_back(client),
+            FaultKind::Pause { client, .. } => self.repeats || self.world.has_held_back(client),
+            FaultKind::Outage { .. } => true,
             FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Delay { .. }
             | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }
             | FaultKind::Failover
+            | FaultKind::Hang { .. }
             | FaultKind::Split { .. } => true,
         })
     }

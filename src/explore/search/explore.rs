@@ -2,80 +2,11 @@
 
 use super::bounds::Bounds;
 use super::branch::{Beginning, Branch, InjectionPoint};
+use super::findings::{Findings, SearchProgress};
 use super::injected::Size;
 use super::monitor::Status;
 use super::scope::Scope;
-use crate::link::Query;
-use crate::sim::{FaultKind, FaultList, Params, Setup, Time};
-
-/// What came of a search, or has come of it so far.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Findings {
-    /// How many schedules are decided, at the least. This includes those that are known to have
-    /// the same effect as a simulated one. A run that is decided during a fault counts once, not
-    /// once for each time at which the fault could end. A run that goes on like an earlier one
-    /// counts once too, whatever faults could follow.
-    pub runs: u64,
-    /// How many steps of runs were taken for that.
-    pub states: u64,
-    /// The smallest run that goes wrong: the one with the fewest added faults, then with the
-    /// shortest ones, then with the earliest ones. Only faults that end at a step of the run are
-    /// compared. So a pause that is shorter by less than the time between two steps can go wrong
-    /// too. It is a custom run, with the faults of the setup and the added ones.
-    pub counterexample: Option<Params>,
-    /// How many faults were to be added at the most.
-    pub asked: u8,
-}
-
-/// What a search says when it is over.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum SearchAnswer {
-    /// There is a run that goes wrong.
-    Yes,
-    /// There is none among those that were tried.
-    No,
-    /// The run does not go wrong as it is, and none of the chosen faults could be added.
-    NothingAdded,
-}
-
-impl SearchAnswer {
-    /// The answer in a word, or a few.
-    pub fn in_words(self) -> &'static str {
-        match self {
-            SearchAnswer::Yes => "Yes",
-            SearchAnswer::No => "No",
-            SearchAnswer::NothingAdded => "Nothing is added",
-        }
-    }
-}
-
-impl Findings {
-    /// The answer of a search that is over.
-    pub fn answer(&self) -> SearchAnswer {
-        match (self.counterexample, self.runs) {
-            (Some(_), _) => SearchAnswer::Yes,
-            // The only run was the one without added faults.
-            (None, 0..=1) if self.asked > 0 => SearchAnswer::NothingAdded,
-            (None, _) => SearchAnswer::No,
-        }
-    }
-
-    /// The query of the run that goes wrong.
-    pub fn query(&self) -> Option<String> {
-        self.counterexample.map(|params| Query::from(params).print())
-    }
-}
-
-/// How far a search has come.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct SearchProgress {
-    /// How many added faults the schedules have that it tries now.
-    pub faults: u8,
-    /// Which part of these it has tried, from 0 to 1.
-    pub part: f64,
-    /// How many schedules are decided, with those of fewer faults.
-    pub runs: u64,
-}
+use crate::sim::{FaultKind, FaultList, Outcome, Params, Setup, Time};
 
 /// A run from which others branch off.
 #[derive(Debug)]
@@ -128,9 +59,16 @@ pub struct Search {
     copies: u64,
     best: Option<(Size, Params)>,
     is_over: bool,
+    /// How many steps it may take.
+    budget: u64,
+    /// Whether a schedule was left undecided.
+    has_gaps: bool,
 }
 
 impl Search {
+    /// How many states a search visits at the most, unless it gets another budget.
+    pub const BUDGET: u64 = 100_000_000;
+
     /// A search in the runs of a setup that has not begun.
     pub fn new(setup: &Setup, bounds: Bounds) -> Search {
         let scope = Scope::new(setup, bounds);
@@ -146,9 +84,17 @@ impl Search {
             copies: 0,
             best: None,
             is_over: false,
+            budget: Search::BUDGET,
+            has_gaps: false,
         };
         search.start();
         search
+    }
+
+    /// The same search with another budget of states.
+    #[must_use]
+    pub fn with_budget(self, budget: u64) -> Search {
+        Search { budget, ..self }
     }
 
     /// What it looks for, and how far that can go in these runs.
@@ -162,6 +108,9 @@ impl Search {
         let until = self.states + self.copies + steps;
         while !self.is_over && self.states + self.copies < until {
             self.turn();
+            if self.states >= self.budget {
+                (self.is_over, self.has_gaps) = (true, true);
+            }
         }
         !self.is_over
     }
@@ -189,7 +138,13 @@ impl Search {
     /// What has come of it so far.
     pub fn findings(&self) -> Findings {
         let counterexample = self.best.as_ref().map(|(_, params)| *params);
-        Findings { runs: self.runs, states: self.states, counterexample, asked: self.asked }
+        Findings {
+            runs: self.runs,
+            states: self.states,
+            counterexample,
+            asked: self.asked,
+            is_complete: self.is_over && !self.has_gaps,
+        }
     }
 
     fn start(&mut self) {
@@ -316,13 +271,13 @@ impl Search {
             status => status,
         };
         match status {
-            Status::Open => {
+            Status::Open if goes_on => {
                 // The run without faults stops at all its places too, to count them.
                 if self.level == 0 || !frame.branch.is_complete(self.level) {
                     frame.here = frame.branch.place();
                 }
             }
-            Status::Good | Status::Bad => {
+            Status::Open | Status::Good | Status::Bad => {
                 if let Some(frame) = self.stack.pop() {
                     self.leave(frame, status);
                 }
@@ -332,6 +287,7 @@ impl Search {
 
     /// Counts a run that is decided.
     fn leave(&mut self, mut frame: StackFrame, status: Status) {
+        self.has_gaps |= status == Status::Open || frame.branch.has_gaps() && self.asked > 0;
         let missing = self.level - frame.branch.begun();
         if missing == 1 {
             // The faults that waited for a later place have had no effect.
@@ -357,7 +313,12 @@ impl Search {
             let added: Vec<_> = branch.faults().collect();
             // Of the faults that begin in the same microsecond, those that were added come first.
             let faults: FaultList = added.iter().chain(base.faults.iter()).collect();
-            self.best = Some((size, Params { faults, ..*base }));
+            let params = Params { faults, ..*base };
+            // Its link may leave out other steps than the search did.
+            let replays = |setup| self.bounds().violation.is_in(&Outcome::of(setup));
+            if !branch.has_gaps() || Setup::new(params).is_ok_and(replays) {
+                self.best = Some((size, params));
+            }
         }
     }
 
@@ -374,6 +335,7 @@ impl Search {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::link::Query;
 
     fn begun(link: &str, bounds: &str) -> Search {
         let bounds = Bounds::read(bounds).expect("these are bounds");

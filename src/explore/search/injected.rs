@@ -27,12 +27,17 @@ impl InjectedFault {
         self.is_open()
             || match self.kind {
                 FaultKind::Crash { .. }
+                | FaultKind::Stop { .. }
+                | FaultKind::Revoke { .. }
                 | FaultKind::Partition { length: None, .. }
+                | FaultKind::Hang { length: None, .. }
                 | FaultKind::Split { length: None, .. } => true,
                 FaultKind::ServerCrash { down, .. } => down.is_none_or(|down| self.at + down > at),
                 FaultKind::Pause { .. }
+                | FaultKind::Outage { .. }
                 | FaultKind::Delay { .. }
                 | FaultKind::Partition { length: Some(_), .. }
+                | FaultKind::Hang { length: Some(_), .. }
                 | FaultKind::Split { length: Some(_), .. }
                 | FaultKind::Jump { .. }
                 | FaultKind::SetClock { .. }
@@ -55,16 +60,21 @@ pub type Size = (Duration, Vec<Time>);
 pub fn extent(kind: FaultKind) -> Duration {
     match kind {
         FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
         | FaultKind::Delay { by: None, .. }
         | FaultKind::Partition { length: None, .. }
         | FaultKind::ServerCrash { down: None, .. }
+        | FaultKind::Hang { length: None, .. }
         | FaultKind::Split { length: None, .. } => *limits::FAULT.end(),
         FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => by,
         FaultKind::Pause { .. }
+        | FaultKind::Outage { .. }
         | FaultKind::Delay { .. }
         | FaultKind::Partition { .. }
         | FaultKind::ServerCrash { .. }
         | FaultKind::Failover
+        | FaultKind::Hang { .. }
         | FaultKind::Split { .. } => kind.length(),
     }
 }
@@ -79,6 +89,8 @@ fn without_length(kind: FaultKind) -> FaultKind {
     let (length, none) = (Duration::ZERO, None);
     match kind {
         FaultKind::Pause { client, .. } => FaultKind::Pause { client, length },
+        FaultKind::Outage { .. } => FaultKind::Outage { length },
+        FaultKind::Hang { client, .. } => FaultKind::Hang { client, length: none },
         FaultKind::Split { client, .. } => FaultKind::Split { client, length: none },
         FaultKind::SetClock { client, to, .. } => FaultKind::SetClock { client, to, by: length },
         FaultKind::Delay { client, route, .. } => FaultKind::Delay { client, route, by: none },
@@ -87,6 +99,9 @@ fn without_length(kind: FaultKind) -> FaultKind {
         }
         FaultKind::Jump { server, .. } => FaultKind::Jump { server, by: length },
         FaultKind::ServerCrash { server, .. } => FaultKind::ServerCrash { server, down: none },
-        FaultKind::Crash { .. } | FaultKind::Failover => kind,
+        FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
+        | FaultKind::Failover => kind,
     }
 }

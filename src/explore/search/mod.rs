@@ -25,14 +25,17 @@
 mod bounds;
 mod branch;
 mod explore;
+mod findings;
 mod injected;
 mod monitor;
 mod scope;
 mod summary;
+mod symmetry;
 mod table;
 
 pub use bounds::{Bounds, Kinds, SearchedFault, Violation};
-pub use explore::{Findings, Search, SearchAnswer, SearchProgress};
+pub use explore::Search;
+pub use findings::{Findings, SearchAnswer, SearchProgress};
 pub use scope::{Scope, base};
 pub use summary::{Counterexample, SearchSummary, in_plain_words, in_short, runs};
 pub use table::{Cell, SearchTable};

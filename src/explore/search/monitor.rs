@@ -1,7 +1,7 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
 use super::bounds::Violation;
-use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params};
+use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params, Unlock, Workload};
 
 /// Some clients.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -49,8 +49,10 @@ pub struct Monitor {
     bad: Violation,
     /// How many clients take part.
     clients: u32,
-    /// Whether they can begin again. Then no attempt is known to be the last.
-    can_restart: bool,
+    /// Whether a write can still come after a client has written or is done.
+    can_write_later: bool,
+    /// Whether the run has left out steps, at which no fault could begin or end.
+    pub has_gaps: bool,
     /// Those who got the lock.
     acquired: Clients,
     /// Those whose write is on its way or has been.
@@ -74,7 +76,10 @@ impl Monitor {
             judge: Judge::default(),
             bad,
             clients: params.clients.into(),
-            can_restart: params.retry_job,
+            can_write_later: params.retry_job
+                || params.workload != Workload::Update
+                || params.unlock == Unlock::Early,
+            has_gaps: false,
             acquired: Clients::default(),
             sent: Clients::default(),
             spent: Clients::default(),
@@ -87,7 +92,8 @@ impl Monitor {
 
     /// What is known so far.
     pub fn status(&self) -> Status {
-        if self.bad.is_in(self.judge.so_far()) {
+        // Every run is without a write at first.
+        if self.bad != Violation::Stuck && self.bad.is_in(self.judge.so_far()) {
             return Status::Bad;
         }
         let left = |gone: Clients| self.clients - gone.count();
@@ -95,6 +101,9 @@ impl Monitor {
             // Two have to do it at once, and nobody gets the lock a second time.
             Violation::BeliefOverlap => left(self.without_belief) < 2,
             Violation::LeaseOverlap => left(self.without_promise) < 2,
+            // One update has neither periods nor leaders.
+            Violation::Missed | Violation::Duplicate | Violation::Stepdown => true,
+            Violation::Stuck => false,
             Violation::Late => left(self.spent) == 0,
             Violation::Overwritten => left(self.spent) == 0 || self.none_but_the_latest_is_left(),
             // If the last client that can write has not got the lock yet, it will read the newest
@@ -104,7 +113,7 @@ impl Monitor {
                     || left(self.spent) == 1 && left(self.spent.union(self.acquired)) == 1
             }
         };
-        if is_good && !self.can_restart { Status::Good } else { Status::Open }
+        if is_good && !self.can_write_later { Status::Good } else { Status::Open }
     }
 
     /// Whether all clients but one are done, and that one is the latest holder, or will be if it
@@ -142,6 +151,7 @@ impl Observer for Monitor {
             EventKind::GaveUp { .. } | EventKind::Crashed if !self.sent.contains(client) => {
                 self.spent.insert(client);
             }
+            EventKind::KeepsAsking { .. } => self.has_gaps = true,
             EventKind::Finished => self.finished.insert(client),
             EventKind::Releasing => self.without_promise.insert(client),
             _ => {}

@@ -1,9 +1,10 @@
 //! Which faults a search can add to a run, and for how long.
 
 use super::bounds::{Bounds, Kinds, SearchedFault};
+use crate::show::words::instant;
 use crate::sim::{
     ClientId, Direction, Duration, FaultKind, FaultList, Params, Restart, Route, Scenario,
-    ServerId, Setup, limits,
+    ServerId, Setup, Workload, limits,
 };
 
 /// The run that a search adds faults to. It keeps the faults of a custom run, but not those of any
@@ -70,6 +71,9 @@ impl Scope {
         let base = &self.base;
         let params = base.params();
         let work = base.clients().map(|client| base.job(client).work).max().unwrap_or_default();
+        // The next scheduled job comes a period later, and a holder may try for a whole deadline.
+        let period = if params.workload == Workload::Cron { params.every } else { Duration::ZERO };
+        let patience = period + params.hold + params.deadline.unwrap_or_default();
         let service = params.profile().handover;
         let messages = (params.latency + params.jitter) * 5;
         let starts = || base.clients().map(|client| params.starts.of(client));
@@ -77,7 +81,7 @@ impl Scope {
         let span = starts().max().unwrap_or_default().since(first);
         let own = base.faults().iter().fold(span, |sum, fault| sum + fault.kind.length());
         let left_out = self.setup.faults().iter().map(|fault| fault.kind.length()).max();
-        ((base.granted_lease() + work + service + messages) * 2 + own)
+        ((params.finite_lease() + patience + work + service + messages) * 2 + own)
             .max(left_out.unwrap_or_default())
             .round_up(Duration::from_secs(1))
             .min(*limits::FAULT.end())
@@ -85,7 +89,7 @@ impl Scope {
 
     /// How far a clock is set forward: by half the lease, or by a second more than the lease.
     pub fn jumps(&self) -> [Duration; 2] {
-        let lease = self.base.granted_lease();
+        let lease = self.base.params().finite_lease();
         [lease / 2, lease + Duration::from_secs(1)]
     }
 
@@ -93,7 +97,8 @@ impl Scope {
     /// back only after a lease are always down for the longer time.
     pub fn downs(&self) -> Vec<Duration> {
         let params = self.base.params();
-        let after_a_lease = self.base.granted_lease() + Duration::from_secs(1);
+        let after_a_lease =
+            (params.finite_lease() + Duration::from_secs(1)).min(*limits::FAULT.end());
         match params.restart {
             Restart::Delayed => vec![after_a_lease],
             Restart::Prompt => vec![Duration::from_millis(100), after_a_lease],
@@ -147,6 +152,14 @@ impl Scope {
                 let back = |client| self.jumps().map(|by| FaultKind::SetClock { client, to, by });
                 clients().flat_map(back).collect()
             }
+            SearchedFault::Outage => vec![FaultKind::Outage { length: longest }],
+            SearchedFault::Hang => clients()
+                .flat_map(|client| {
+                    [Some(longest), None].map(|length| FaultKind::Hang { client, length })
+                })
+                .collect(),
+            SearchedFault::Stop => clients().map(|client| FaultKind::Stop { client }).collect(),
+            SearchedFault::Revoke => clients().map(|client| FaultKind::Revoke { client }).collect(),
             SearchedFault::Failover => vec![FaultKind::Failover],
             SearchedFault::Split => {
                 clients().map(|client| FaultKind::Split { client, length: None }).collect()
@@ -233,7 +246,17 @@ impl Scope {
                 Some(format!("A client’s clock is set back by {}.", either(&self.jumps())))
             }
             SearchedFault::Split => Some("An old server lives on until the run ends.".into()),
-            SearchedFault::Crash | SearchedFault::Failover | SearchedFault::Lose => None,
+            SearchedFault::Outage => Some(format!(
+                "An outage ends at any later step, after {longest} seconds at the latest."
+            )),
+            SearchedFault::Hang => Some(format!(
+                "A hang ends at any later step, after {longest} seconds at the latest, or never."
+            )),
+            SearchedFault::Crash
+            | SearchedFault::Stop
+            | SearchedFault::Revoke
+            | SearchedFault::Failover
+            | SearchedFault::Lose => None,
         }
     }
 }
@@ -247,9 +270,9 @@ fn begin(kinds: Kinds) -> Option<String> {
             true => ", and at a client also between its first decision to write and the write",
             false => "",
         };
-    let latest = limits::LATEST;
+    let latest = instant(limits::LATEST);
     (kinds != Kinds::NONE.with(SearchedFault::Delay, true))
-        .then(|| format!("{each} begins at any step of the first {latest} seconds{at_write}."))
+        .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
 }
 
 /// Several things to choose from: "1", "1 or 2", "1, 2 or 3".

@@ -1,13 +1,14 @@
 //! The result of a search in words.
 
 use super::bounds::Bounds;
-use super::explore::{Findings, SearchAnswer};
+use super::findings::{Findings, SearchAnswer};
 use super::scope::{Scope, base};
 use crate::show::words::{
-    actor_name, clock, fault_name, grouped, policy_name, rounded, route_name, service_name,
+    actor_name, exact, fault_name, grouped, instant, policy_name, route_name, service_name,
 };
 use crate::sim::{
     Anchor, Fault, FaultKind, Node, Outcome, OutcomeClass, Params, Route, ServerId, Setup, Start,
+    Workload,
 };
 
 /// A run that goes wrong.
@@ -68,6 +69,9 @@ impl SearchSummary {
             SearchAnswer::No => {
                 format!("in none of {} does it happen that {bad}.", runs(findings.runs))
             }
+            SearchAnswer::Incomplete => {
+                format!("the search could not try every run. It may still happen that {bad}.")
+            }
             SearchAnswer::NothingAdded => {
                 let why = scope.why_nothing();
                 let why = why.unwrap_or("no fault that is chosen can come in this run");
@@ -80,7 +84,7 @@ impl SearchSummary {
             words,
             // If something was found, the bounds do not matter.
             bounds: match answer {
-                SearchAnswer::No => scope.in_words(),
+                SearchAnswer::No | SearchAnswer::Incomplete => scope.in_words(),
                 SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
             bad: Counterexample::of(findings),
@@ -98,24 +102,33 @@ pub fn in_short(setup: &Setup, findings: &Findings) -> (String, Option<Counterex
         SearchAnswer::Yes if added.is_empty() => "as it is".into(),
         SearchAnswer::Yes => added.join(", "),
         SearchAnswer::No => format!("none in {}", runs(findings.runs)),
+        SearchAnswer::Incomplete => "incomplete".into(),
         SearchAnswer::NothingAdded => "nothing to add".into(),
     };
     (words, Counterexample::of(findings))
 }
 
-/// Whether a run can lose data, in one or two sentences.
+/// Whether a run can lose data, or send an e-mail twice, in one or two sentences.
 pub fn in_plain_words(setup: &Setup, findings: &Findings) -> String {
     let base = base(setup);
     let added: Vec<&Fault> = added(&base, findings).collect();
+    let harms = match setup.params().workload {
+        Workload::Update | Workload::Leader => "loses data",
+        Workload::Cron => "sends an e-mail twice",
+    };
     match (findings.answer(), added.as_slice()) {
-        (SearchAnswer::Yes, []) => "It loses data without an added fault.".into(),
+        (SearchAnswer::Yes, []) => format!("It {harms} without an added fault."),
+        (SearchAnswer::Incomplete, _) => format!(
+            "The search could not try every run. One of the others may be a run that {harms}."
+        ),
         (SearchAnswer::Yes, faults) => {
             let faults: Vec<String> = faults.iter().map(|fault| fault_told(fault, &base)).collect();
             format!("This is enough: {}.", faults.join("; "))
         }
         (SearchAnswer::No, _) => format!(
-            "We tried {} ways to add one fault. None of them loses data. We did not try lost \
-             messages, wrong clocks of clients, or an old server that lives on.",
+            "We tried {} ways to add one fault. None of them {harms}. We did not try lost \
+             messages, wrong clocks of clients, an old server that lives on, outages, hangs, \
+             shutdowns, or a lock that is taken away.",
             grouped(findings.runs)
         ),
         (SearchAnswer::NothingAdded, _) => {
@@ -145,13 +158,21 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
     let name = |server| actor_name(Node::Server(server), setup);
     let what = match fault.kind {
         FaultKind::Pause { client, length } => {
-            format!("{client} freezes for {} s", rounded(length))
+            format!("{client} freezes for {}", exact(length))
         }
         FaultKind::Crash { client } => format!("{client} crashes"),
+        FaultKind::Outage { length } => {
+            format!("{} is down for {}", service_name(setup.params().service), exact(length))
+        }
+        FaultKind::Hang { client, length } => {
+            format!("{client}’s work hangs for {}", length.map_or("ever".into(), exact))
+        }
+        FaultKind::Stop { client } => format!("{client} is shut down"),
+        FaultKind::Revoke { client } => format!("the lock is taken from {client}"),
         FaultKind::Delay { client, route, by } => {
             let message = route_name(client, route, setup);
             let what = match by {
-                Some(by) => format!("{message} takes {} s longer on its way", rounded(by)),
+                Some(by) => format!("{message} takes {} longer on its way", exact(by)),
                 None => format!("{message} is lost"),
             };
             // A late write begins when it is sent, whatever its start says.
@@ -163,24 +184,24 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
         FaultKind::Partition { client, server, length } => {
             let end = name(server.unwrap_or(ServerId::FIRST));
             let end = if server.is_none() && setup.servers() > 1 { "all servers" } else { &end };
-            let length = length.map(|length| format!(" for {} s", rounded(length)));
+            let length = length.map(|length| format!(" for {}", exact(length)));
             let length = length.unwrap_or_else(|| " any more".into());
             format!("{client} and {end} cannot talk{length}")
         }
         FaultKind::Jump { server, by } => {
-            format!("the clock of {} jumps ahead by {} s", name(server), rounded(by))
+            format!("the clock of {} jumps ahead by {}", name(server), exact(by))
         }
         FaultKind::SetClock { client, to, by } => {
             let to = to.word();
-            format!("the clock of {client} is set {to} by {} s", rounded(by))
+            format!("the clock of {client} is set {to} by {}", exact(by))
         }
         FaultKind::ServerCrash { server, down } => {
-            let down = down.map(|down| format!(" and is back after {} s", rounded(down)));
+            let down = down.map(|down| format!(" and is back after {}", exact(down)));
             format!("{} loses its memory{}", name(server), down.unwrap_or_default())
         }
         FaultKind::Failover => format!("{} fails over to another server", name(ServerId::FIRST)),
         FaultKind::Split { client, length } => {
-            let length = length.map(|length| format!(" for {} s", rounded(length)));
+            let length = length.map(|length| format!(" for {}", exact(length)));
             format!(
                 "{} fails over to another server, and {client} still talks to the old one{}",
                 name(ServerId::FIRST),
@@ -189,7 +210,7 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
         }
     };
     match fault.start {
-        Start::At(at) => format!("{} s into the run {what}", clock(at)),
+        Start::At(at) => format!("{} into the run {what}", instant(at)),
         Start::After { client, anchor, offset } => {
             let point = match anchor {
                 Anchor::Acquired => "has got the lock",
@@ -199,7 +220,7 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
             };
             let later = match offset.is_zero() {
                 true => String::new(),
-                false => format!("{} s ", rounded(offset)),
+                false => format!("{} ", exact(offset)),
             };
             format!("{later}after {client} {point}, and before anything else, {what}")
         }
@@ -215,10 +236,11 @@ fn asked(setup: &Setup) -> String {
         count => format!(", with the {count} faults that are set"),
     };
     format!(
-        "{}, the storage checks {}, a lease of {} s, work of {work} s, {clients} clients{faults}",
+        "{}, the storage checks {}, a lease of {}, work of {}, {clients} clients{faults}",
         service_name(service),
         policy_name(storage),
-        setup.granted_lease(),
+        exact(setup.granted_lease()),
+        exact(work),
     )
 }
 

@@ -1,7 +1,7 @@
 //! The same search for every service with every check that it allows.
 
 use super::bounds::Bounds;
-use super::explore::{Findings, Search};
+use super::{Findings, Search};
 use crate::sim::{Params, Policy, ServiceKind, Setup};
 
 /// One of the searches.

@@ -22,9 +22,6 @@ use crate::sim::{
     Time, Trace,
 };
 
-/// Longer than any run.
-const FOR_EVER: Duration = Duration::from_secs(u64::MAX);
-
 /// For each event of a trace, the places of the events elsewhere that had to come before it.
 pub fn causes(trace: &Trace) -> Vec<Vec<usize>> {
     let mut past = Past::new(trace);
@@ -117,6 +114,16 @@ impl<'a> Past<'a> {
             | EventKind::WriteAnswered { .. }
             | EventKind::GaveUp { .. }
             | EventKind::StartedOver
+            | EventKind::KeepsAsking { .. }
+            | EventKind::PeriodBegan { .. }
+            | EventKind::Due { .. }
+            | EventKind::Skipped { .. }
+            | EventKind::Lingers { .. }
+            | EventKind::Hung
+            | EventKind::Recovered
+            | EventKind::Stopped { .. }
+            | EventKind::OutageBegan
+            | EventKind::OutageEnded
             | EventKind::Finished
             | EventKind::Delayed { .. }
             | EventKind::Queued { .. }
@@ -163,7 +170,8 @@ impl<'a> Past<'a> {
             }
             EventKind::NothingToRelease { client } => self.sent_by(&self.given_back, client, now),
             EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
-                of(&self.sent, Some(write.client))
+                let sent = &self.sent[write.client.index()];
+                sent.get(self.count_before(sent, write.sent)).copied()
             }
             EventKind::WriteAnswered { .. } => of(&self.decided, event.client()),
             EventKind::Read { version, .. } => {
@@ -193,6 +201,16 @@ impl<'a> Past<'a> {
             | EventKind::GaveUp { .. }
             | EventKind::Releasing
             | EventKind::StartedOver
+            | EventKind::KeepsAsking { .. }
+            | EventKind::PeriodBegan { .. }
+            | EventKind::Due { .. }
+            | EventKind::Skipped { .. }
+            | EventKind::Lingers { .. }
+            | EventKind::Hung
+            | EventKind::Recovered
+            | EventKind::Stopped { .. }
+            | EventKind::OutageBegan
+            | EventKind::OutageEnded
             | EventKind::Prolonged { .. }
             | EventKind::HeldBack { .. }
             | EventKind::Jumped { .. }
@@ -225,14 +243,18 @@ impl<'a> Past<'a> {
         let delays = self.setup.faults().into_iter().filter_map(|fault| match fault.kind {
             // The delay of a write is known from its event.
             FaultKind::Delay { route: Route::ToStorage, .. } => None,
-            FaultKind::Delay { by, .. } => Some(by.unwrap_or(FOR_EVER)),
+            FaultKind::Delay { by, .. } => Some(by.unwrap_or(Duration::FOREVER)),
             FaultKind::Pause { .. }
+            | FaultKind::Outage { .. }
             | FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Partition { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
             | FaultKind::ServerCrash { .. }
             | FaultKind::Failover
+            | FaultKind::Hang { .. }
             | FaultKind::Split { .. } => None,
         });
         delays.fold(usual, |sum, delay| sum + delay)
@@ -307,6 +329,6 @@ fn giver(client: ClientId, why: Ended) -> Option<ClientId> {
     match why {
         Ended::Released => Some(client),
         Ended::Deleted { by } => Some(by),
-        Ended::Expired | Ended::Forgotten => None,
+        Ended::Expired | Ended::Forgotten | Ended::Revoked => None,
     }
 }

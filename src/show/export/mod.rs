@@ -33,7 +33,7 @@ pub fn file_name(query: &Query, ending: &str) -> String {
     let (service, scenario) = (settled.service.word(), settled.scenario.word());
     let storage = match settled.storage {
         Policy::Any => String::new(),
-        Policy::Fencing | Policy::Conditional | Policy::Value => {
+        Policy::Fencing | Policy::Conditional | Policy::Value | Policy::Idempotent => {
             ["-", settled.storage.word()].concat()
         }
     };

@@ -13,7 +13,7 @@ use crate::sim::{Duration, Event, EventKind, Route, Time};
 
 impl Drawing<'_> {
     pub fn draw_clients(&mut self) {
-        for client in self.run.tries() {
+        for client in self.tries() {
             let lane = self.lanes.client(client.id);
             self.draw_wait(lane, client);
             self.draw_hold(lane, client);
@@ -21,6 +21,8 @@ impl Drawing<'_> {
                 let to = freeze.to.min(client.crashed.unwrap_or(NEVER));
                 self.draw_freeze(lane, client, Interval { to, ..freeze });
             }
+            self.draw_hangs(lane, client);
+            self.draw_skip(lane, client);
             self.say_what_it_does(lane, client);
             self.draw_cuts(lane, client);
             self.draw_strays(lane, client);
@@ -35,8 +37,11 @@ impl Drawing<'_> {
             return;
         };
         let gave_up = client.gave_up.map(|(at, _)| at);
-        let end =
-            [client.got, client.crashed, gave_up].into_iter().flatten().min().unwrap_or(NEVER);
+        let end = [client.got, client.crashed, client.stopped, client.skipped, gave_up]
+            .into_iter()
+            .flatten()
+            .min()
+            .unwrap_or(NEVER);
         let (from, to) = (self.x(asked), self.x(end));
         if to - from <= 12.0 {
             return;
@@ -54,7 +59,7 @@ impl Drawing<'_> {
             self.in_bar(words, from, to - bubble, lane.middle(), Ink::Ink)
         } else {
             let mut words = vec![format!("waits for {}", about(end.since(asked))), "waits".into()];
-            if !self.sees(end) {
+            if !self.sees(end) || end == NEVER {
                 // Nobody knows yet for how long.
                 words.remove(0);
             }
@@ -137,7 +142,12 @@ impl Drawing<'_> {
         let worked = client
             .work()
             .filter(|&work| work > Duration::from_secs(1) && client.freezes.is_empty());
-        let words = if cut.is_some() {
+        let has = client.hangs.first().map_or(has, |hang| has.min(hang.from));
+        let words = if let Some(period) = client.period {
+            vec![format!("job {period}"), period.to_string()]
+        } else if self.run.repeats() {
+            forms(["leads"])
+        } else if cut.is_some() {
             vec![
                 format!("keeps working, cut off from {service}"),
                 format!("cut off from {service}"),
@@ -156,7 +166,7 @@ impl Drawing<'_> {
             let label = self.in_bar(words, from, self.x(has), lane.middle(), ink);
             self.label(5, Label { ground: Ground::OverTears(Ink::of(client.id)), ..label });
         }
-        let Some(lost) = client.lost else {
+        let Some(lost) = client.lost.filter(|_| client.hangs.is_empty()) else {
             return;
         };
         let knows = client.learned.is_some_and(|at| at + Duration::from_millis(50) < client.done);
@@ -273,15 +283,16 @@ impl Drawing<'_> {
         }
     }
 
-    /// A cross where a client crashes, a black end where it gives up.
+    /// A cross where a client crashes or shuts down, a black end where it gives up.
     fn draw_end(&mut self, lane: Lane, client: &ClientAttempt) {
-        if let Some(crashed) = client.crashed {
+        if let Some(crashed) = client.crashed.or(client.stopped) {
             let (x, y) = (self.x(crashed) + 12.0, lane.middle());
             self.space.take((x - 8.0, y - 8.0, x + 8.0, y + 8.0), Weight::Solid);
             if self.sees(crashed) {
                 self.cross((x, y), 7.0, Pen::new(Ink::Ink, 3.5));
             }
-            let words = vec![format!("{} crashes", client.id), "crashes".into()];
+            let what = if client.crashed.is_some() { "crashes" } else { "shuts down" };
+            let words = vec![format!("{} {what}", client.id), what.into()];
             let note = self.note(words, Near::Start(x + 13.0), y, crashed, Ink::Ink);
             self.label(1, Label { wish: Wish { far: 30.0, ..note.wish }, ..note });
         }

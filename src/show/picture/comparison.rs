@@ -12,7 +12,11 @@ const GAP: f64 = 12.0;
 
 /// Whether the clients do the same in two runs, so that only the storage differs.
 pub fn has_same_clients(run: &Run, other: &Run) -> bool {
-    run.clients == other.clients && run.later == other.later && run.turns == other.turns
+    !run.repeats()
+        && !other.repeats()
+        && run.clients == other.clients
+        && run.later == other.later
+        && run.turns == other.turns
 }
 
 /// Two runs one above the other, on one axis. What can be pulled is in the upper one.

@@ -4,7 +4,7 @@ use super::labels::Request;
 use super::{Grip, Lane, Lanes, Picture, View};
 use crate::show::axis::TimeAxis;
 use crate::show::ink::{Ink, Shade};
-use crate::show::run::Run;
+use crate::show::run::{ClientAttempt, NEVER, Run, Turn};
 use crate::show::shape::{Look, Pen, Point, Shape, Text};
 use crate::show::space::{FreeSpace, Weight};
 use crate::sim::{ClientId, Time};
@@ -87,6 +87,52 @@ impl<'a> Drawing<'a> {
     /// The column of a moment, or of now, if that is earlier.
     pub fn seen_x(&self, at: Time) -> f64 {
         self.x(self.now().map_or(at, |now| now.min(at)))
+    }
+
+    /// Leaves out the repeats that would not be seen: short things in a tear, and those that end
+    /// less than `apart` pixels after the last one began. `items` are in the order of time.
+    pub fn thinned<T>(
+        &self,
+        items: impl IntoIterator<Item = T>,
+        apart: f64,
+        span: impl Fn(&T) -> (Time, Time),
+    ) -> Vec<T> {
+        let mut free = f64::NEG_INFINITY;
+        let is_seen = |item: &T| {
+            let (from, to) = span(item);
+            let (from, to) = (self.axis.x(from), self.axis.x(to));
+            let is_seen =
+                to >= free && !self.axis.tears().any(|(left, right)| left < from && to < right);
+            if is_seen {
+                free = from + apart;
+            }
+            is_seen
+        };
+        items.into_iter().filter(is_seen).collect()
+    }
+
+    /// The turns with the lock that can be seen, each with its place in the run.
+    pub fn turns(&self) -> Vec<(usize, &'a Turn)> {
+        self.thinned(self.run.turns.iter().enumerate(), self.least_apart(), |(_, turn)| {
+            (turn.span.from, turn.span.to)
+        })
+    }
+
+    /// The attempts that can be seen. One that a fault happens to always is.
+    pub fn tries(&self) -> Vec<&'a ClientAttempt> {
+        let run = self.run;
+        let span = |it: &&ClientAttempt| {
+            let end = it.released.or(it.skipped).filter(|_| !it.has_faults());
+            (it.asked.unwrap_or(it.from), end.unwrap_or(NEVER))
+        };
+        let later =
+            |id| self.thinned(run.later.iter().filter(|it| it.id == id), self.least_apart(), span);
+        run.clients.iter().chain(run.setup().clients().flat_map(later)).collect()
+    }
+
+    /// How far apart two bars have to begin, in pixels. A single update is drawn in full.
+    pub fn least_apart(&self) -> f64 {
+        if self.run.repeats() { 5.0 } else { 0.0 }
     }
 
     /// The column up to which the picture has come.

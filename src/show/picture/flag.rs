@@ -57,6 +57,11 @@ impl Drawing<'_> {
             | Scenario::Crash
             | Scenario::ClockJump
             | Scenario::Failover
+            | Scenario::Outage
+            | Scenario::Hang
+            | Scenario::Stop
+            | Scenario::Revoke
+            | Scenario::Late
             | Scenario::Custom => true,
         };
         match (is_open, freezes) {

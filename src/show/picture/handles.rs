@@ -51,6 +51,10 @@ pub struct Grip {
 /// The handles of a run: the end of the first lease, if it ran out by itself, and that of A's
 /// fault.
 pub fn handles(run: &Run) -> Vec<Handle> {
+    // Pulling would add periods and writes, and move all that is in the picture.
+    if run.repeats() {
+        return Vec::new();
+    }
     let a = run.client(ClientId::A);
     let params = run.setup().params();
     let lease = run.turns.first().filter(|turn| {
@@ -79,6 +83,11 @@ pub fn handles(run: &Run) -> Vec<Handle> {
         | Scenario::Crash
         | Scenario::ClockJump
         | Scenario::Failover
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late
         | Scenario::Custom => None,
     };
     lease.into_iter().chain(pause).collect()

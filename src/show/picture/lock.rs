@@ -17,13 +17,13 @@ impl Drawing<'_> {
             return;
         };
         let run = self.run;
-        for (index, turn) in run.turns.iter().enumerate() {
+        for (index, turn) in self.turns() {
             self.draw_news(lane, index, turn);
         }
         if run.servers().is_some() {
             self.draw_servers(lane);
         } else {
-            for turn in &run.turns {
+            for (_, turn) in self.turns() {
                 self.draw_turn(lane, turn);
             }
         }
@@ -45,7 +45,7 @@ impl Drawing<'_> {
             self.label(1, Label { ground: Ground::Own(Ink::Soft), ..label });
         }
         for fault in &run.service_faults {
-            if fault.kind == ServiceFaultKind::Leaderless {
+            if matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage) {
                 self.draw_leaderless(lane, fault);
             }
             self.ask(1, Request::Pin(*fault));
@@ -105,9 +105,8 @@ impl Drawing<'_> {
         let own = self.run.tries().filter(|client| client.id == turn.client);
         let is_within = |at: &&crate::sim::Time| **at > turn.span.from && **at < turn.lease_over;
         let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
-        let mut count = 0;
-        for &at in renewals {
-            count += 1;
+        let renewals: Vec<_> = renewals.copied().collect();
+        for &at in self.thinned(&renewals, 12.0, |at| (**at, **at)) {
             let x = self.x(at);
             self.space.take((x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 3.0), Weight::Solid);
             if self.sees(at) {
@@ -116,17 +115,18 @@ impl Drawing<'_> {
                 self.area(Layer::Mark, corners, Look::fill(Ink::Paper));
             }
         }
-        count
+        renewals.len()
     }
 
     /// Shorter forms leave out the lease first, because the sentence above the picture has it too.
     fn turn_words(&self, turn: &Turn, renewals: usize) -> Vec<String> {
         let client = turn.client;
-        let lease = seconds(self.run.setup().granted_lease());
+        let lease = self.run.setup().granted_lease().finite();
+        let lease = lease.map_or("no expiry".into(), |it| format!("lease of {}", seconds(it)));
         let mut words = Vec::new();
         let full = match self.run.checked_token(turn) {
-            Some(token) => format!("{client}, token {token}, lease of {lease}"),
-            None => format!("{client}, lease of {lease}"),
+            Some(token) => format!("{client}, token {token}, {lease}"),
+            None => format!("{client}, {lease}"),
         };
         match renewals {
             0 => {}
@@ -209,6 +209,8 @@ impl Drawing<'_> {
             }
             ServiceFaultKind::Leaderless
             | ServiceFaultKind::Promoted
+            | ServiceFaultKind::Outage
+            | ServiceFaultKind::Revoked
             | ServiceFaultKind::Restarted => {
                 self.cross((sign, y), 2.6, Pen::new(Ink::Ink, 1.8));
             }
@@ -267,6 +269,15 @@ impl Drawing<'_> {
             ServiceFaultKind::Leaderless => {
                 vec![format!("no leader for {}", seconds(fault.span.length())), "no leader".into()]
             }
+            ServiceFaultKind::Outage if fault.span.to == NEVER => {
+                vec![format!("{service} is down"), "down".into()]
+            }
+            ServiceFaultKind::Outage => vec![
+                format!("{service} is down for {}", seconds(fault.span.length())),
+                format!("{service} is down"),
+                "down".into(),
+            ],
+            ServiceFaultKind::Revoked => forms(["the lock is taken away", "taken away"]),
             ServiceFaultKind::Restarted => vec![
                 format!("{server} restarts and forgets{}", effects[0]),
                 format!("{server} restarts{}", effects[1]),

@@ -6,7 +6,7 @@ use crate::show::ink::Ink;
 use crate::show::phrases::check;
 use crate::show::shape::{Look, width};
 use crate::show::space::{Near, Weight, Wish};
-use crate::show::words::service_name;
+use crate::show::words::{capital, receiver_name, service_name};
 
 /// The size of names that stand above their lanes, and of what is said below the others.
 const SMALL: i32 = 13;
@@ -41,7 +41,12 @@ impl Drawing<'_> {
 
     pub fn name_storage(&mut self) {
         let check = check(self.run.setup().params().storage);
-        self.name(self.lanes.storage, "Storage", check, 19.0);
+        self.name(
+            self.lanes.storage,
+            &capital(receiver_name(self.run.setup().params())),
+            check,
+            19.0,
+        );
     }
 
     fn name(&mut self, lane: Lane, name: &str, meaning: &str, above: f64) {

@@ -28,7 +28,8 @@ impl Drawing<'_> {
             }
             let pen = Pen::new(Ink::Hair, 1.0);
             self.line(Layer::Back, (self.left, middle), (self.edge(), middle), pen);
-            for key in run.keys.iter().filter(|key| key.server == server) {
+            let keys = run.keys.iter().filter(|key| key.server == server);
+            for key in self.thinned(keys, self.least_apart(), |key| (key.span.from, key.span.to)) {
                 self.draw_key(key, top, strip);
             }
             for upset in run.service_faults.iter().filter(|upset| upset.server == server) {
@@ -39,7 +40,7 @@ impl Drawing<'_> {
                 }
             }
         }
-        for turn in &run.turns {
+        for (_, turn) in self.turns() {
             self.name_turn(lane, strip, turn);
         }
     }

@@ -7,7 +7,7 @@ use crate::show::ink::Ink;
 use crate::show::run::ClientAttempt;
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::{Area, Weight};
-use crate::sim::{ClientId, Duration, GaveUp, Time};
+use crate::sim::{ClientId, Duration, GaveUp, Time, Workload};
 
 /// A speech bubble.
 pub struct Speech {
@@ -24,11 +24,11 @@ pub struct Speech {
 
 impl Drawing<'_> {
     pub fn draw_speech(&mut self) {
-        if self.view.form == Form::Thin {
+        if self.view.form == Form::Thin || self.run.workload() == Workload::Cron {
             return;
         }
         let losers = self.run.loss().map(|loss| loss.lost.clone()).unwrap_or_default();
-        for client in self.run.tries() {
+        for client in self.tries() {
             // A client that has begun again says something else by now.
             let is_past = |later: &ClientAttempt| {
                 later.id == client.id && later.from > client.from && self.sees(later.from)
@@ -57,7 +57,8 @@ impl Drawing<'_> {
         let Some(got) = client.got.filter(|&got| self.sees(got)) else {
             if self.view.moment.is_some_and(|moment| moment.is_intro) {
                 let first = client.id == ClientId::A;
-                return Some(says(if first { &["I want to save."] } else { &["Me too."] }));
+                let wish = if run.repeats() { "I want to lead." } else { "I want to save." };
+                return Some(says(&[if first { wish } else { "Me too." }]));
             }
             let gave_up = client.gave_up.filter(|&(at, _)| self.sees(at));
             return match gave_up {
@@ -66,7 +67,8 @@ impl Drawing<'_> {
                 None => is_stuck.then(|| says(&["Still waiting!"])),
             };
         };
-        if client.crashed.is_some_and(|at| self.sees(at)) {
+        let hangs = client.hangs.iter().any(|hang| hang.contains(now.unwrap_or(run.end)));
+        if hangs || client.crashed.or(client.stopped).is_some_and(|at| self.sees(at)) {
             return None;
         }
         if now.is_some_and(|now| client.is_frozen(now)) {
@@ -74,6 +76,7 @@ impl Drawing<'_> {
         }
         if let Some((_, why)) = client.gave_up.filter(|&(at, _)| self.sees(at)) {
             return Some(says(match why {
+                GaveUp::Resigned => &["I give up."],
                 GaveUp::Unanswered => &["Is it saved?", "Saved?"],
                 GaveUp::LeaseOver | GaveUp::Obeyed | GaveUp::InDoubt | GaveUp::SessionEnded => {
                     &["Too late. I stop.", "I stop."]
@@ -94,6 +97,9 @@ impl Drawing<'_> {
             let words: &[&str] =
                 if knows { &["I write anyway!", "Anyway!"] } else { &["Still mine!"] };
             return Some(Speech { is_wrong: true, ..says(words) });
+        }
+        if run.repeats() {
+            return None;
         }
         let saved =
             run.saved.iter().any(|saved| saved.write.client == client.id && self.sees(saved.at));

@@ -9,7 +9,7 @@ use crate::show::run::{NEVER, Refused, Saved};
 use crate::show::shape::{Look, Pen, Point};
 use crate::show::space::{Near, Weight, Wish};
 use crate::show::words::service_name;
-use crate::sim::{ClientId, Refusal};
+use crate::sim::{ClientId, Refusal, Workload};
 
 /// A piece that falls out of a part that is hit.
 struct Piece {
@@ -71,6 +71,14 @@ fn spread(room: f64) -> f64 {
 
 impl Drawing<'_> {
     pub fn draw_storage(&mut self) {
+        match self.run.workload() {
+            Workload::Update => self.draw_file(),
+            Workload::Cron => self.draw_inbox(),
+            Workload::Leader => self.draw_terms(),
+        }
+    }
+
+    fn draw_file(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         let first = run.saved.first().map_or(self.right, |saved| self.x(saved.at));
         let empty = (first.min(self.edge()) - self.left, lane.height);
@@ -143,7 +151,7 @@ impl Drawing<'_> {
     }
 
     /// What a write does to data that it leaves out, and what is said of that.
-    fn draw_loss(&mut self, hit: &Saved, after: Option<&Saved>) {
+    pub fn draw_loss(&mut self, hit: &Saved, after: Option<&Saved>) {
         let (lane, run) = (self.lanes.storage, self.run);
         let floor = self.lanes.sizes.floor;
         let x = self.x(hit.at);
@@ -242,7 +250,7 @@ impl Drawing<'_> {
     }
 
     /// A shield where a write is refused, below what that carried.
-    fn draw_shield(&mut self, refusal: &Refused) {
+    pub fn draw_shield(&mut self, refusal: &Refused) {
         let lane = self.lanes.storage;
         // Where many clients need a high storage, the shield stays as it is.
         let half = lane.height.min(62.0) * 0.38;
@@ -291,6 +299,7 @@ impl Drawing<'_> {
                 "Refused: another lock value was there last".into(),
                 "Refused: wrong lock value".into(),
             ],
+            Refusal::Duplicate => return vec!["dropped: the same key".into(), "dropped".into()],
             Refusal::Sequencer => vec![format!("Refused: {service} says that it is not valid")],
         };
         words.extend(refused(client));

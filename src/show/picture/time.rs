@@ -4,10 +4,14 @@ use super::drawing::{Drawing, Layer};
 use crate::show::ink::Ink;
 use crate::show::shape::{Look, Pen, Point, width};
 use crate::show::space::Weight;
+use crate::show::words::names::{MOST_IN_SECONDS, instant};
 use crate::sim::Time;
 
+const MINUTE: u64 = 60_000_000;
+const HOUR: u64 = 60 * MINUTE;
+
 /// How far apart the marks on the axis can be, in microseconds.
-const STEPS: [u64; 15] = [
+const STEPS: [u64; 22] = [
     10_000,
     20_000,
     50_000,
@@ -19,10 +23,17 @@ const STEPS: [u64; 15] = [
     5_000_000,
     10_000_000,
     20_000_000,
-    50_000_000,
-    100_000_000,
-    200_000_000,
-    500_000_000,
+    MINUTE,
+    2 * MINUTE,
+    5 * MINUTE,
+    10 * MINUTE,
+    30 * MINUTE,
+    HOUR,
+    2 * HOUR,
+    6 * HOUR,
+    12 * HOUR,
+    24 * HOUR,
+    96 * HOUR,
 ];
 
 /// The size of the numbers on the axis.
@@ -88,7 +99,7 @@ impl Drawing<'_> {
             };
             step as f64 / 1e6 * self.axis.scale() >= least
         };
-        let step = *STEPS.iter().find(is_wide).unwrap_or(&1_000_000_000);
+        let step = *STEPS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
         let marks = self.axis.whole().flat_map(|(from, to)| {
             let first = from.as_micros().div_ceil(step);
             (first..=to.as_micros() / step).map(move |mark| Time::from_micros(mark * step))
@@ -105,8 +116,13 @@ impl Drawing<'_> {
         // The first and the last number have the unit, and come before those between.
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
-        for (at, unit) in ends.chain(marks.iter().map(|&at| (at, ""))) {
-            let words = format!("{}{unit}", at.since(Time::ZERO));
+        // In a long run every number has its units, and whole minutes come first.
+        let is_long = self.axis.end() > Time::ZERO + MOST_IN_SECONDS;
+        let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
+        for (at, unit) in
+            minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
+        {
+            let words = if is_long { instant(at) } else { format!("{at}{unit}") };
             let (x, length) = (self.x(at), width(&words, SIZE, false));
             let left = (x - length / 2.0).min(self.right - length).max(self.left);
             let right = left + length;

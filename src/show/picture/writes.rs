@@ -8,11 +8,14 @@ use crate::show::phrases::{about, carried};
 use crate::show::run::Arrival;
 use crate::show::shape::{Look, Pen, Point, Shape, Text};
 use crate::show::space::{Near, Weight, Wish};
-use crate::sim::{ClientId, Time};
+use crate::sim::{ClientId, Time, Workload};
 
 impl Drawing<'_> {
     pub fn draw_writes(&mut self) {
-        let arrivals = self.run.arrivals();
+        let mut arrivals = self.run.featured_arrivals();
+        if self.run.workload() == Workload::Cron {
+            arrivals = self.thinned(arrivals, self.least_apart(), |it| (it.write.sent, it.at));
+        }
         for arrival in &arrivals {
             match self.above {
                 Some(above) => self.draw_way_on(arrival, above),

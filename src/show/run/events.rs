@@ -4,7 +4,10 @@ use super::{
     ClientAttempt, ClockSet, DelayedMessage, Interval, Key, NEVER, Partition, ServiceFault,
     ServiceFaultKind, Turn,
 };
-use crate::sim::{ClientId, Event, EventKind, GaveUp, Node, Scenario, Span, SpanKind, Time, Trace};
+use crate::sim::{
+    ClientId, Ended, Ending, Event, EventKind, GaveUp, Node, Scenario, Skip, Span, SpanKind, Time,
+    Trace, Workload,
+};
 
 /// The shortest time that a picture shows.
 const SHORTEST: Time = Time::from_micros(200_000);
@@ -14,7 +17,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
     let mut client = idle(id, Time::ZERO);
     let mut tries = Vec::new();
     // A client of etcd renews once when it hears that it has the lock, which is no news.
-    let soon = trace.setup.granted_lease() / 4;
+    let soon = trace.setup.params().interval_for(trace.setup.granted_lease()) * 3 / 4;
     for Event { at, kind, .. } in trace.events.iter().filter(|event| event.client() == Some(id)) {
         let at = *at;
         match *kind {
@@ -40,6 +43,25 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
                 if why == GaveUp::SessionEnded {
                     client.over = at;
                 }
+            }
+            EventKind::Due { period } => {
+                if client.period.is_some() {
+                    tries.push(std::mem::replace(&mut client, idle(id, at)));
+                }
+                client.period = Some(period);
+            }
+            EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+                client.skipped = Some(at)
+            }
+            EventKind::Hung => client.hangs.push(Interval { from: at, to: NEVER }),
+            EventKind::Recovered => {
+                if let Some(hang) = client.hangs.last_mut() {
+                    hang.to = at;
+                }
+            }
+            EventKind::Stopped { .. } => (client.stopped, client.over) = (Some(at), at),
+            EventKind::Releasing | EventKind::Lingers { .. } => {
+                client.released.get_or_insert(at);
             }
             EventKind::Finished => client.over = at,
             EventKind::StartedOver => tries.push(std::mem::replace(&mut client, idle(id, at))),
@@ -73,6 +95,11 @@ fn idle(id: ClientId, from: Time) -> ClientAttempt {
         lease_over: None,
         learned: None,
         freezes: Vec::new(),
+        hangs: Vec::new(),
+        period: None,
+        skipped: None,
+        stopped: None,
+        released: None,
         cuts: Vec::new(),
         delays: Vec::new(),
         clocks: Vec::new(),
@@ -131,9 +158,15 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
         };
         let (kind, to) = match *kind {
             EventKind::LeaderLost => (ServiceFaultKind::Leaderless, NEVER),
-            EventKind::LeaderElected => {
-                if let Some(fault) = service_faults.iter_mut().rfind(|fault| fault.span.to == NEVER)
-                {
+            EventKind::OutageBegan => (ServiceFaultKind::Outage, NEVER),
+            EventKind::Ended { why: Ended::Revoked, .. } => (ServiceFaultKind::Revoked, *at),
+            EventKind::LeaderElected | EventKind::OutageEnded => {
+                let ends = if *kind == EventKind::OutageEnded {
+                    ServiceFaultKind::Outage
+                } else {
+                    ServiceFaultKind::Leaderless
+                };
+                if let Some(fault) = service_faults.iter_mut().rfind(|fault| fault.kind == ends) {
                     fault.span.to = *at;
                 }
                 continue;
@@ -164,6 +197,13 @@ pub fn end(trace: &Trace) -> Time {
         _ => None,
     });
     let end = cuts.chain([last, SHORTEST]).max().unwrap_or(SHORTEST);
+    // A lock that stays with an idle holder is shown for longer than a lease.
+    let is_stranded = trace.setup.params().lease.finite().is_none()
+        || trace.events.iter().any(|it| it.kind == EventKind::Hung);
+    let is_scheduled = trace.setup.params().workload == Workload::Cron;
+    if trace.outcome.ending == Ending::Deadlock && is_stranded && !is_scheduled {
+        return end.max(trace.end);
+    }
     if trace.outcome.waiting.is_empty() { end } else { end + end.since(Time::ZERO) * 3 / 20 }
 }
 
@@ -179,6 +219,7 @@ fn is_worth_a_look(kind: &EventKind) -> bool {
             | EventKind::InDoubt
             | EventKind::BackInTouch
             | EventKind::Finished
+            | EventKind::KeepsAsking { .. }
             | EventKind::WaiterGone { .. }
             | EventKind::NothingToRelease { .. }
             | EventKind::KeySet { .. }

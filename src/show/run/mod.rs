@@ -2,10 +2,11 @@
 
 mod events;
 mod parts;
+mod progress;
 mod reads;
 
 use crate::sim::{
-    ClientId, Duration, Ended, EventKind, Fact, Policy, Proof, Setup, Time, Token, Trace, Version,
+    ClientId, Duration, Ended, EventKind, Fact, Policy, Proof, Setup, Time, Token, Trace, Workload,
     Write,
 };
 
@@ -13,10 +14,11 @@ pub use parts::{
     Arrival, ClientAttempt, ClockSet, DelayedMessage, Interval, Key, LeaseOverlap, Partition,
     Refused, Saved, ServiceFault, ServiceFaultKind, Turn,
 };
+pub use progress::ScheduledJob;
 pub use reads::Read;
 
 /// Later than everything: the end of what does not end.
-pub const NEVER: Time = Time::from_micros(u64::MAX);
+pub const NEVER: Time = Time::NEVER;
 
 /// A run, sorted by what it means.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,6 +39,10 @@ pub struct Run {
     pub service_faults: Vec<ServiceFault>,
     /// What the clients read.
     pub reads: Vec<Read>,
+    /// The periods of a scheduled job.
+    pub jobs: Vec<ScheduledJob>,
+    /// When a live client wanted to work and nobody did, from the first turn with the lock on.
+    pub idle: Vec<Interval>,
     /// The writes that the storage took.
     pub saved: Vec<Saved>,
     /// Those that it refused.
@@ -70,6 +76,8 @@ impl Run {
             held_back: Vec::new(),
             service_faults: events::service_faults(&trace),
             reads: Vec::new(),
+            jobs: progress::jobs(&trace),
+            idle: progress::idle(&trace),
             saved: Vec::new(),
             refused: Vec::new(),
             lease_overlap: None,
@@ -87,15 +95,19 @@ impl Run {
             let own = run.clients.iter().chain(&run.later);
             let mut own = own.filter(|client| client.id == turn.client);
             let is_within = |over: &Time| turn.span.contains(*over) && *over > turn.span.from;
-            let over = own.find_map(|client| client.lease_over.filter(is_within));
-            if let (Some(over), Some(Ended::Expired)) = (over, turn.why) {
+            if turn.why == Some(Ended::Expired)
+                && let Some(over) = own.find_map(|client| client.lease_over.filter(is_within))
+            {
                 turn.lease_over = over;
             }
         }
         for client in run.clients.iter_mut().chain(&mut run.later) {
             client.find_loss(&run.turns);
         }
-        run.reads = run.find_reads();
+        // A leader reads too often to show it.
+        if !run.repeats() {
+            run.reads = run.find_reads();
+        }
         run.lease_overlap = run.find_double(&proofs);
         run
     }
@@ -103,6 +115,16 @@ impl Run {
     /// The setup of the run.
     pub fn setup(&self) -> &Setup {
         &self.trace.setup
+    }
+
+    /// What the clients do with the lock.
+    pub fn workload(&self) -> Workload {
+        self.setup().params().workload
+    }
+
+    /// Whether the clients do their work again and again.
+    pub fn repeats(&self) -> bool {
+        self.workload() != Workload::Update
     }
 
     /// What a client did.
@@ -157,11 +179,23 @@ impl Run {
             is_decisive,
             is_slow: self.is_slow(&write, at),
         };
-        let saved =
-            self.saved.iter().map(|saved| arrival(saved.at, saved.write, !saved.lost.is_empty()));
+        let saved = self.saved.iter().map(|saved| {
+            arrival(saved.at, saved.write, !saved.lost.is_empty() || saved.is_duplicate)
+        });
         let refused = self.refused.iter().map(|refused| arrival(refused.at, refused.write, true));
         let mut all: Vec<Arrival> = saved.chain(refused).collect();
         all.sort_by_key(|arrival| arrival.at);
+        all
+    }
+
+    /// The writes that the picture makes room for. Of a leader's, those are the late ones, the first
+    /// refusal and the last loss.
+    pub(crate) fn featured_arrivals(&self) -> Vec<Arrival> {
+        let decisive = [self.refused.first().map(|it| it.write), self.loss().map(|it| it.write)];
+        let mut all = self.arrivals();
+        all.retain(|it| {
+            self.workload() != Workload::Leader || it.is_slow || decisive.contains(&Some(it.write))
+        });
         all
     }
 
@@ -224,19 +258,27 @@ impl Run {
 
     fn note_writes(&mut self, proofs: &[Proof]) {
         let proves = |fact: Fact, event: usize| {
-            proofs.iter().any(|proof| proof.fact == fact && proof.events.contains(&event))
+            proofs
+                .iter()
+                .any(|proof| proof.fact == fact && proof.events.binary_search(&event).is_ok())
         };
-        let mut documents: Vec<(Version, Vec<ClientId>)> = vec![(Version::default(), Vec::new())];
         for (index, event) in self.trace.events.iter().enumerate() {
             match event.kind {
                 EventKind::WriteAccepted { write, version } => {
-                    let read = documents.iter().find(|(version, _)| *version == write.base);
-                    let read = read.map(|(_, parts)| parts.clone()).unwrap_or_default();
-                    let parts = union(read.into_iter().chain([write.client]));
-                    let before = self.saved.last().map(|saved| saved.parts.clone());
-                    let lost = before.into_iter().flatten().filter(|part| !parts.contains(part));
-                    let lost = lost.collect();
-                    documents.push((version, parts.clone()));
+                    let (read, unread) = self
+                        .saved
+                        .split_at(self.saved.partition_point(|it| it.version <= write.base));
+                    let parts_of = |saved: &[Saved]| {
+                        saved.last().map(|it| it.parts.clone()).unwrap_or_default()
+                    };
+                    let parts = union(parts_of(read).into_iter().chain([write.client]));
+                    let lost = match self.workload() {
+                        Workload::Update => {
+                            union(parts_of(unread).into_iter().filter(|part| !parts.contains(part)))
+                        }
+                        Workload::Leader => union(unread.iter().map(|it| it.write.client)),
+                        Workload::Cron => Vec::new(),
+                    };
                     let late = proves(Fact::LateAccepted, index);
                     self.saved.push(Saved {
                         event: index,
@@ -246,6 +288,7 @@ impl Run {
                         late,
                         parts,
                         lost,
+                        is_duplicate: proves(Fact::Duplicates, index),
                     });
                 }
                 EventKind::WriteRejected { write, why } => {

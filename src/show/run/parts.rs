@@ -2,8 +2,8 @@
 
 use super::NEVER;
 use crate::sim::{
-    ClientId, Direction, Duration, Ended, GaveUp, Ppm, Refusal, Route, ServerId, Time, Token,
-    Topic, Version, Write,
+    ClientId, Direction, Duration, Ended, GaveUp, Period, Ppm, Refusal, Route, ServerId, Time,
+    Token, Topic, Version, Write,
 };
 
 /// A stretch of time.
@@ -48,6 +48,16 @@ pub struct ClientAttempt {
     pub learned: Option<Time>,
     /// When it was frozen.
     pub freezes: Vec<Interval>,
+    /// When its work hung.
+    pub hangs: Vec<Interval>,
+    /// The period, if this is an attempt at a scheduled job.
+    pub period: Option<Period>,
+    /// When it left that job out, since it did not get the lock.
+    pub skipped: Option<Time>,
+    /// When it was shut down.
+    pub stopped: Option<Time>,
+    /// When it had no more use for the lock.
+    pub released: Option<Time>,
     /// When it could not reach the lock service, or one of several servers.
     pub cuts: Vec<Partition>,
     /// Its messages that were held up or lost.
@@ -159,6 +169,10 @@ pub enum ServiceFaultKind {
     ClockSlewed(Ppm),
     /// A server restarted and forgot its keys.
     Restarted,
+    /// It answered nobody.
+    Outage,
+    /// The lock was taken from its holder.
+    Revoked,
 }
 
 /// A write that the storage took. The storage is a document to which each client adds its part.
@@ -178,6 +192,8 @@ pub struct Saved {
     pub parts: Vec<ClientId>,
     /// Whose parts it had before and has no more.
     pub lost: Vec<ClientId>,
+    /// Whether it is an e-mail that had arrived before.
+    pub is_duplicate: bool,
 }
 
 /// A write that the storage refused.
@@ -218,6 +234,13 @@ pub struct LeaseOverlap {
 }
 
 impl ClientAttempt {
+    /// Whether any fault happened to it.
+    pub(crate) fn has_faults(&self) -> bool {
+        let lasting = self.freezes.len() + self.hangs.len() + self.cuts.len();
+        lasting + self.delays.len() + self.clocks.len() > 0
+            || self.crashed.or(self.stopped).is_some()
+    }
+
     /// Whether it is frozen at a moment.
     pub(crate) fn is_frozen(&self, at: Time) -> bool {
         self.freezes.iter().any(|freeze| freeze.contains(at))
@@ -246,10 +269,10 @@ impl ClientAttempt {
         let Some(got) = self.got else {
             return;
         };
-        let own = |turn: &Turn| turn.client == self.id && turn.span.from <= got;
-        self.turn = turns.iter().rposition(own);
+        let begun = turns.partition_point(|turn| turn.span.from <= got);
+        self.turn = turns[..begun].iter().rposition(|turn| turn.client == self.id);
         let gave_up = self.gave_up.map(|(at, _)| at);
-        let ends = [self.crashed, gave_up, self.answered];
+        let ends = [self.crashed, gave_up, self.stopped, self.released];
         self.done = ends.into_iter().flatten().min().unwrap_or(NEVER);
         let over = self.turn.map_or(NEVER, |turn| turns[turn].span.to);
         self.lost = (over < self.done).then(|| over.max(got));

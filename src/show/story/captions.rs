@@ -1,28 +1,39 @@
 //! Makes the captions of the story from events. The step log has its own sentences, in
 //! `words/steps`.
 
-use super::{Beat, BeatKind, Message, Weight};
+use super::{Beat, BeatKind, Weight};
 use crate::show::phrases::{never_get_the_lock, number, seconds};
 use crate::show::run::{ClientAttempt, Run, Turn};
 use crate::show::words::{capital, server_name, service_name};
-use crate::sim::{ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, ServerId, Time};
+use crate::sim::{
+    ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, ServerId, Time, Workload,
+};
 
 /// The turning points of a run, in order, without their times.
 pub fn beats(run: &Run) -> Vec<Beat> {
     let writer = CaptionWriter { run, service: service_name(run.setup().params().service) };
-    let mut beats: Vec<Beat> = Vec::new();
-    for (index, event) in run.trace.events.iter().enumerate() {
-        if let Some(beat) = writer.beat(index, event) {
-            beats.push(beat);
-        }
-    }
+    let mut beats: Vec<Beat> = match run.repeats() {
+        true => writer.without_repeats(),
+        false => run
+            .trace
+            .events
+            .iter()
+            .enumerate()
+            .filter_map(|(index, event)| writer.beat(index, event))
+            .collect(),
+    };
     let waiting = &run.trace.outcome.waiting;
     if !waiting.is_empty() {
         let caption = never_get_the_lock(run, waiting);
         beats.push(Beat { is_key: true, ..great(BeatKind::Never, run.end, caption) });
     }
     beats.sort_by_key(|beat| beat.at);
-    let caption = "Each client reads the file, adds a line, and saves it.".into();
+    let caption = match run.workload() {
+        Workload::Update => "Each client reads the file, adds a line, and saves it.",
+        Workload::Cron => "Every client has a timer for the job. Only one should send the e-mail.",
+        Workload::Leader => "One client leads and keeps writing. Another stands by.",
+    }
+    .into();
     beats.insert(0, great(BeatKind::Intro, Time::ZERO, caption));
     beats
 }
@@ -66,7 +77,7 @@ fn minor(kind: BeatKind, at: Time, caption: String) -> Beat {
 pub(super) const INSTANT: Duration = Duration::from_millis(1);
 
 impl CaptionWriter<'_> {
-    fn beat(&self, index: usize, event: &Event) -> Option<Beat> {
+    pub fn beat(&self, index: usize, event: &Event) -> Option<Beat> {
         let at = event.at;
         match (event.actor, event.kind) {
             (Node::Client(id), kind) => self.of_client(self.run.client_at(id, at), at, kind),
@@ -85,7 +96,8 @@ impl CaptionWriter<'_> {
 
     fn of_client(&self, client: &ClientAttempt, at: Time, kind: EventKind) -> Option<Beat> {
         let (id, service) = (client.id, self.service);
-        let has_got = client.got.is_some_and(|got| got <= at);
+        let has_got =
+            client.got.is_some_and(|got| got <= at) && (!self.run.repeats() || at < client.done);
         let beat = match kind {
             EventKind::CutOff { server: Some(server), .. } => {
                 self.few_servers(client, server, at)?
@@ -105,6 +117,9 @@ impl CaptionWriter<'_> {
                 minor(BeatKind::Client, at, format!("{id} renews its lease{again}."))
             }
             EventKind::Paused { length } => self.froze(client, at, length, has_got),
+            EventKind::Woke if self.run.repeats() && at > client.done => {
+                minor(BeatKind::Client, at, format!("{id} wakes up."))
+            }
             EventKind::Woke if client.got.is_some_and(|got| got < at) => self.woke(client, at),
             EventKind::Read { .. } => self.read(id, at)?,
             EventKind::Checked { good: true } if self.run.is_lease_over(id, at) => {
@@ -137,6 +152,10 @@ impl CaptionWriter<'_> {
                         format!("{id} looks at its lease. It is over, so {id} stops.")
                     }
                     GaveUp::Obeyed => format!("{id} sees that its lease is over, and stops."),
+                    GaveUp::Resigned if self.run.has_lock(id, at) => format!(
+                        "{id} cannot be sure of its lock, and gives up. The lock is still its own."
+                    ),
+                    GaveUp::Resigned => format!("{id} has lost the lock, and stops leading."),
                     GaveUp::InDoubt => format!("{id} has lost touch with {service}, and stops."),
                     GaveUp::SessionEnded => {
                         format!("{id} has lost its place in the queue, and gives up.")
@@ -146,6 +165,23 @@ impl CaptionWriter<'_> {
                     }
                 };
                 Beat { is_key: true, ..great(BeatKind::Client, at, caption) }
+            }
+            EventKind::Hung => great(
+                BeatKind::Fault,
+                at,
+                format!("Then {id}’s work hangs. Its library does not notice."),
+            ),
+            EventKind::Recovered => usual(BeatKind::Client, at, format!("{id}’s work goes on.")),
+            EventKind::Stopped { releases } => great(
+                BeatKind::Fault,
+                at,
+                format!(
+                    "{id} is shut down{}.",
+                    if releases { "" } else { ", and releases nothing" }
+                ),
+            ),
+            EventKind::Lingers { .. } => {
+                usual(BeatKind::Client, at, format!("{id} is done, but does not release yet."))
             }
             EventKind::StartedOver => usual(BeatKind::Client, at, format!("{id} begins again.")),
             EventKind::Crashed if has_got && self.run.has_lock(id, at) => great(
@@ -288,6 +324,12 @@ impl CaptionWriter<'_> {
                 let caption = format!("The new server thinks that {client} still has the lock.");
                 usual(BeatKind::Fault, at, caption)
             }
+            EventKind::OutageBegan => {
+                great(BeatKind::Fault, at, format!("{service} is down. Nobody gets an answer."))
+            }
+            EventKind::OutageEnded => {
+                usual(BeatKind::Fault, at, format!("{service} answers again."))
+            }
             EventKind::LeaderLost => usual(
                 BeatKind::Fault,
                 at,
@@ -316,119 +358,5 @@ impl CaptionWriter<'_> {
     fn is_first(&self, index: usize) -> bool {
         let events = &self.run.trace.events;
         !events[..index].iter().any(|event| event.kind == events[index].kind)
-    }
-
-    fn granted(&self, event: usize, id: ClientId, at: Time) -> Option<Beat> {
-        let run = self.run;
-        let place = run.turns.iter().position(|turn| turn.event == event)?;
-        let turn = &run.turns[place];
-        let client = run.holder(place);
-        if let Some(beat) = self.granted_unheard(client, place) {
-            return Some(beat);
-        }
-        let got = client.got.filter(|_| client.turn == Some(place))?;
-        let before = place.checked_sub(1).map(|before| &run.turns[before]);
-        let carries = run.checked_token(turn).map(|token| token.to_string()).unwrap_or_default();
-        let latency = run.setup().params().latency;
-        let beat = usual(BeatKind::Grant, at, self.grant(turn, before));
-        Some(Beat {
-            client: Some(id),
-            to: got.min(at + latency * 3 + INSTANT).max(at),
-            message: Some(Message { client: id, is_grant: true, carries }),
-            weight: if before.is_none() { Weight::Great } else { Weight::Usual },
-            ..beat
-        })
-    }
-
-    /// That a client gets the lock, and why it does.
-    fn grant(&self, turn: &Turn, before: Option<&Turn>) -> String {
-        let run = self.run;
-        let id = turn.client;
-        let with_number = match run.checked_token(turn) {
-            Some(token) if before.is_some_and(|before| before.token >= turn.token) => {
-                format!(", and a used token: {token}")
-            }
-            Some(token) => format!(", and a higher token: {token}"),
-            None => String::new(),
-        };
-        let part = run.servers().filter(|&servers| turn.servers < servers);
-        let part =
-            part.map(|servers| format!("{} of {} servers", number(turn.servers), number(servers)));
-        let lease = seconds(run.setup().granted_lease());
-        let Some(before) = before else {
-            return match (part, run.checked_token(turn)) {
-                (Some(part), _) => format!("{id} gets the lock from {part}. That is enough."),
-                (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
-                (None, Some(token)) => {
-                    format!("{id} gets the lock on a lease of {lease}, and token {token}.")
-                }
-            };
-        };
-        let last =
-            run.tries().find(|client| client.turn.is_some_and(|own| run.turns[own] == *before));
-        let is_own = last.is_some();
-        let last = last.unwrap_or(run.client(before.client));
-        let believes = last.goes_on_without_lock() && last.done > turn.span.from;
-        let was_held_back = run
-            .held_back
-            .iter()
-            .any(|span| turn.span.from >= span.to && turn.span.from.since(span.to) < INSTANT * 100);
-        let ran_out = before.why == Some(Ended::Expired)
-            && before.lease_over <= before.span.to
-            && run.service_fault_at(before.span.to).is_none();
-        match before.why {
-            _ if before.client == id => format!("{id} gets the lock again{with_number}."),
-            // A client that did not know of its lock has given it back, and may ask again.
-            Some(Ended::Released) if !is_own => {
-                format!("Now {id} gets the lock{with_number}.")
-            }
-            Some(Ended::Released) => {
-                format!("{} is done. Now {id} gets the lock{with_number}.", before.client)
-            }
-            _ if was_held_back => format!("Only now does {id} get the lock{with_number}."),
-            _ => match part {
-                Some(part) if believes => format!("{id} gets {part}. So it has the lock too."),
-                Some(part) => format!("{id} gets the lock from {part}."),
-                None if believes && !ran_out => format!("So {id} gets the lock too{with_number}."),
-                None => format!("So {id} gets the lock{with_number}."),
-            },
-        }
-    }
-
-    /// A lease is over before the service hands the lock on.
-    fn ended(&self, id: ClientId, at: Time) -> Option<Beat> {
-        let (run, service) = (self.run, self.service);
-        let is_over = |turn: &Turn| turn.client == id && turn.span.to == at;
-        let place = run.turns.iter().position(is_over)?;
-        let client = run.tries().find(|client| client.turn == Some(place))?;
-        let turn = &run.turns[place];
-        match turn.why? {
-            Ended::Deleted { by } => {
-                let caption = format!("{by} gives the lock back. But it is {id}’s by now.");
-                return Some(great(BeatKind::Client, at, caption));
-            }
-            Ended::Released | Ended::Forgotten => return None,
-            Ended::Expired if run.service_fault_at(at).is_some() => return None,
-            Ended::Expired => {}
-        }
-        let gave_up = client.gave_up.is_some_and(|(gave_up, _)| gave_up <= at);
-        let over = if gave_up { at } else { turn.lease_over };
-        let over = over.min(at - INSTANT);
-        let is_on_its_way = client.sent.is_some_and(|sent| sent < over)
-            && client.answered.is_none_or(|answered| answered > at + INSTANT * 100);
-        let caption = if client.crashed.is_some_and(|crashed| crashed < at) {
-            "The lease runs out.".into()
-        } else if gave_up {
-            format!("{service} ends the lease.")
-        } else if client.done <= over {
-            "The lease runs out.".into()
-        } else if client.is_frozen(over) {
-            format!("The lease is over, but {id} is still frozen.")
-        } else if is_on_its_way {
-            format!("The lease is over. {id}’s write is still on its way.")
-        } else {
-            format!("The lease is over. {id} does not notice.")
-        };
-        Some(Beat { least: 1_300.0, ..usual(BeatKind::End, over, caption) })
     }
 }

@@ -5,6 +5,8 @@
 mod captions;
 mod delays;
 mod timing;
+mod turns;
+mod workload;
 mod writes;
 
 use super::axis::TimeAxis;
@@ -63,7 +65,7 @@ pub enum BeatKind {
     Write,
     /// One or more clients have got the lock in turn, and saved their data.
     Turn,
-    /// Data is lost.
+    /// Data is lost, or an e-mail is sent twice.
     Loss,
     /// A write is refused.
     Refusal,

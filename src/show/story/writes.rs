@@ -35,6 +35,11 @@ impl CaptionWriter<'_> {
         let caption = match &hit {
             Some(data) if is_slow => format!("Now {id}’s data arrives, and lands on {data}."),
             Some(data) => format!("{id} saves its old copy. {data} line is not in it."),
+            None if saved.late
+                && self.run.client_at(id, saved.write.sent).released == Some(saved.write.sent) =>
+            {
+                format!("{id}’s data arrives, after its release.")
+            }
             None if saved.late => format!("{id} saves its data, after its lease."),
             None if is_slow => format!("{id}’s data arrives."),
             None if saved.parts.len() > 1 => {
@@ -59,6 +64,12 @@ impl CaptionWriter<'_> {
             run.saved.iter().rfind(|saved| saved.at < refused.at).map(|saved| saved.write.client);
         let newer = last.map_or_else(|| "the new".into(), |last| format!("{last}’s"));
         let caption = match refused.why {
+            Refusal::Duplicate => {
+                format!("The receiver has seen this key before, and drops {id}’s e-mail.")
+            }
+            _ if refused.write.period.is_some() => {
+                format!("{id}’s token is too old. The receiver drops its e-mail.")
+            }
             _ if !refused.late => match last {
                 Some(last) if run.has_lock(id, refused.at) => format!(
                     "{id} has the lock. But {last}’s data came first, so the storage refuses."
@@ -91,7 +102,7 @@ impl CaptionWriter<'_> {
     }
 
     /// Time stands still while a write flies. One that is slow is seen on its way anyhow.
-    fn arrives(&self, beat: Beat, write: &Write, is_slow: bool) -> Beat {
+    pub fn arrives(&self, beat: Beat, write: &Write, is_slow: bool) -> Beat {
         let carries = carried(write, self.run.setup());
         let message = Message { client: write.client, is_grant: false, carries };
         Beat {

@@ -42,6 +42,18 @@ fn fault(run: &Run, kind: FaultKind) -> String {
     match kind {
         FaultKind::Pause { client, length } => format!("{client} froze for {}", seconds(length)),
         FaultKind::Crash { client } => format!("{client} crashed"),
+        FaultKind::Outage { length } => format!("{service} was down for {}", seconds(length)),
+        FaultKind::Hang { client, length: None } => format!("{client}’s work hung"),
+        FaultKind::Hang { client, length: Some(length) } => {
+            format!("{client}’s work hung for {}", seconds(length))
+        }
+        FaultKind::Stop { client } => format!("{client} was shut down"),
+        FaultKind::Revoke { client }
+            if run.turns.iter().any(|it| (it.client, it.why) == (client, Some(Ended::Revoked))) =>
+        {
+            format!("the lock was taken from {client}")
+        }
+        FaultKind::Revoke { client } => format!("{client} was thrown out by {service}"),
         FaultKind::Delay { client, route, by } => {
             let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
             let message = match delayed.find(|it| (it.route, it.by) == (route, by)) {
@@ -91,6 +103,16 @@ fn setting(run: &Run, key: &Key) -> Option<String> {
         "job" if params.job == JobOfA::Checks => "A checked its lease".into(),
         "job" => format!("A’s work took {}", seconds(params.pause)),
         "work" => format!("the work took {}", seconds(params.work)),
+        "unlock" => "the lock was released before the commit".into(),
+        "every" => format!("the job was due every {}", seconds(params.every)),
+        "hold" => format!("the minimum hold was {}", seconds(params.hold)),
+        "interval" => format!("renewals were {} apart", seconds(params.interval?)),
+        "deadline" => format!("the deadline for a renewal was {}", seconds(params.deadline?)),
+        "starts" if !run.jobs.is_empty() => format!(
+            "the timers were {} apart",
+            seconds(run.setup().last_start().since(run.setup().first_start()))
+        ),
+        "lease" if params.lease.finite().is_none() => "the lock had no expiry".into(),
         "lease" => format!("the lease was {}", seconds(run.setup().granted_lease())),
         "latency" => format!("each message took {}", seconds(params.latency)),
         "jitter" => format!("messages took up to {} longer", seconds(params.jitter)),
@@ -142,7 +164,7 @@ pub fn is_worth_naming(run: &Run, condition: &Cause) -> bool {
     match condition {
         Cause::Fault(fault) => !matches!(fault.kind, FaultKind::Partition { server: Some(_), .. }),
         Cause::Setting(key) => {
-            [&schema::WORK, &schema::RENEW, &schema::LATENCY].contains(key)
+            [&schema::WORK, &schema::RENEW, &schema::LATENCY, &schema::DEADLINE].contains(key)
                 && setting(run, key).is_some()
         }
     }

@@ -2,7 +2,7 @@
 
 use super::data_of;
 use crate::show::phrases::{about, number};
-use crate::show::run::{ClientAttempt, Refused, Run};
+use crate::show::run::{ClientAttempt, NEVER, Refused, Run};
 use crate::show::words::{clients, policy_name, service_name};
 use crate::sim::{ClientId, Ended, GaveUp, Refusal};
 
@@ -74,6 +74,7 @@ fn refusal(run: &Run, refused: &Refused) -> String {
         (Refusal::Token { highest }, _) => format!("it had seen token {highest}"),
         (Refusal::Version { .. }, _) => format!("{client} had read an older version"),
         (Refusal::Value { .. }, _) => "another client had read since".into(),
+        (Refusal::Duplicate, _) => "it had seen its key".into(),
         (Refusal::Sequencer, _) => format!("{client}’s lock was gone"),
     };
     let late = if refused.late { "late " } else { "" };
@@ -90,6 +91,10 @@ fn refusal(run: &Run, refused: &Refused) -> String {
 pub fn safe(run: &Run) -> (String, String) {
     if let Some(dead) = run.tries().find(|client| client.crashed.is_some()) {
         return (NOTHING_LOST.into(), crash(run, dead));
+    }
+    let mut unsaved = run.tries().filter(|it| !has_saved(run, it.id));
+    if let Some(what) = unsaved.find_map(end_of_work) {
+        return (NOTHING_LOST.into(), format!("{what}, and saved nothing."));
     }
     let Some((client, (at, why))) = run.tries().find_map(|it| Some((it.id, it.gave_up?))) else {
         return (NOTHING_LOST.into(), went_well(run));
@@ -111,7 +116,7 @@ pub fn safe(run: &Run) -> (String, String) {
         GaveUp::LeaseOver | GaveUp::Obeyed if run.is_lease_over(client, at) => {
             "saw that its lease was over".into()
         }
-        GaveUp::LeaseOver | GaveUp::Obeyed => "took its lock for lost".into(),
+        GaveUp::LeaseOver | GaveUp::Obeyed | GaveUp::Resigned => "took its lock for lost".into(),
     };
     let left = run.lease_end(client, at).filter(|end| *end > at && why == GaveUp::InDoubt);
     let left = left.map(|end| format!(" with {} of its lease left", about(end.since(at))));
@@ -119,6 +124,16 @@ pub fn safe(run: &Run) -> (String, String) {
         safe_data(run),
         format!("{client} {what}{}, and {}.", left.unwrap_or_default(), starts_over(run, client)),
     )
+}
+
+/// What ended a client's work for good, as a clause.
+pub fn end_of_work(client: &ClientAttempt) -> Option<String> {
+    let hangs = client.hangs.last().filter(|hang| hang.to == NEVER);
+    let what = hangs
+        .map(|_| "hung")
+        .or(client.crashed.map(|_| "crashed"))
+        .or(client.stopped.map(|_| "was shut down"))?;
+    Some(format!("{} {what}", client.id))
 }
 
 fn crash(run: &Run, dead: &ClientAttempt) -> String {

@@ -2,13 +2,14 @@
 
 mod causes;
 mod harmless;
+mod progress;
 
-use super::phrases::{never_get_the_lock, number, owners, seconds};
+use super::phrases::{never_get_the_lock, number, owners, seconds, times};
 use super::run::Run;
 use super::words::{capital, clients, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
 use crate::link::schema;
-use crate::sim::{ClientId, OutcomeClass, Policy};
+use crate::sim::{ClientId, Ending, OutcomeClass, Policy, Time, Workload};
 use causes::{careless_renewal, clauses, is_worth_naming, takes_time};
 
 /// The end of a run in a few sentences.
@@ -20,7 +21,7 @@ pub struct Verdict {
     pub reason: String,
     /// The causes as a link writes them.
     pub causes: Vec<String>,
-    /// Whether data is lost.
+    /// Whether real harm was done: lost data, a duplicate, or work that did not get done.
     pub is_bad: bool,
 }
 
@@ -29,12 +30,20 @@ pub fn verdict(run: &Run) -> Verdict {
     let diagnosis = diagnose(&run.trace);
     let Diagnosis { class, findings } = &diagnosis;
     let main = match class {
-        OutcomeClass::Corrupted | OutcomeClass::AtRisk => findings.first(),
-        OutcomeClass::Stuck => findings.last(),
-        OutcomeClass::Protected | OutcomeClass::Safe => None,
+        OutcomeClass::Corrupted | OutcomeClass::Duplicated | OutcomeClass::AtRisk => {
+            findings.first()
+        }
+        OutcomeClass::Stuck => findings.iter().find(|it| it.harm == Harm::NoProgress),
+        OutcomeClass::Interrupted => findings.last(),
+        OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => None,
     };
     let (title, mut reason) = match main {
         Some(finding) => (title(run, finding), reason(run, finding)),
+        None if *class == OutcomeClass::Incomplete => {
+            ("The end is not known.".into(), "Nothing is lost so far.".into())
+        }
+        None if run.workload() == Workload::Cron => progress::jobs_done(run),
+        None if run.workload() == Workload::Leader => progress::led(run),
         None if *class == OutcomeClass::Protected || !run.refused.is_empty() => {
             harmless::protected(run)
         }
@@ -53,8 +62,12 @@ pub fn verdict(run: &Run) -> Verdict {
             reason += &format!(" {}", self::title(run, other));
         }
     }
+    if run.trace.outcome.ending == Ending::CutShort {
+        reason +=
+            &format!(" The run is cut short after {}.", seconds(run.trace.end.since(Time::ZERO)));
+    }
     let causes = diagnosis.causes().iter().map(|cause| cause.print(run.setup())).collect();
-    Verdict { title, reason, causes, is_bad: *class == OutcomeClass::Corrupted }
+    Verdict { title, reason, causes, is_bad: class.is_harmful() }
 }
 
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
@@ -62,10 +75,36 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     match harm {
         Harm::LostUpdate => format!("{} is lost.", data_of(victims)),
         Harm::LeaseOverlap => format!("{who} had the lock at once."),
+        Harm::LateWrite if run.workload() == Workload::Cron => {
+            format!("{who} sent an e-mail without the lock.")
+        }
         Harm::LateWrite if run.trace.outcome.lease_overlap.is_zero() => {
             "Nothing is lost, by luck.".into()
         }
         Harm::LateWrite => format!("{who} wrote late."),
+        Harm::Duplicate => format!(
+            "The e-mail is sent {}.",
+            times(run.jobs.iter().map(|job| job.sent).max().unwrap_or_default())
+        ),
+        Harm::MissedJob => format!(
+            "The job did not run for {}.",
+            seconds(run.setup().params().every * run.longest_miss().len() as u64)
+        ),
+        Harm::Stepdown
+            if run
+                .tries()
+                .any(|it| victims.contains(&it.id) && it.freezes.len() + it.hangs.len() > 0) =>
+        {
+            format!("{who} gave up before the lock was lost.")
+        }
+        Harm::Stepdown => format!(
+            "{who} gave up, though {} healthy.",
+            if victims.len() > 1 { "they were" } else { "it was" }
+        ),
+        Harm::NoProgress if run.workload() == Workload::Cron => "The job never runs again.".into(),
+        Harm::NoProgress if run.workload() == Workload::Leader => {
+            "No leader works any more.".into()
+        }
         Harm::NoProgress if victims.is_empty() => "Nothing is saved.".into(),
         Harm::NoProgress => never_get_the_lock(run, victims),
     }
@@ -96,6 +135,14 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
     match harm {
         Harm::LostUpdate => loss(run, causes, why),
         Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
+        Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
+        Harm::MissedJob => format!("{why}.{}", progress::missed(run)),
+        Harm::Stepdown => {
+            format!("{why}. A leader that cannot renew has to stop: that is the price of safety.")
+        }
+        Harm::LateWrite if run.workload() == Workload::Cron => {
+            format!("{why}. Nobody else sent it this time.")
+        }
         Harm::LateWrite => {
             let late = run.first_late_save();
             let luck = match run
@@ -112,7 +159,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         }
         Harm::NoProgress => match run.trace.outcome.dropped.first() {
             Some(client) => format!("{why}. {client} lost its place in the queue."),
-            None => why + ".",
+            None => format!("{why}.{}", progress::stranded(run).unwrap_or_default()),
         },
     }
 }

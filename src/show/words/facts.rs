@@ -1,16 +1,19 @@
 //! The facts about a run, each with the steps that prove it.
 
 use super::log::Line;
-use super::names::{list, rounded};
+use super::names::{exact, list};
 use crate::sim::{Duration, Fact, Proof, Trace};
 
 /// The facts, one sentence each, the worst first.
 pub fn facts(trace: &Trace, lines: &[Line]) -> Vec<String> {
     let mut facts: Vec<String> =
         trace.proofs().iter().map(|proof| fact(trace, lines, proof)).collect();
+    if trace.outcome.missed > 0 {
+        facts.push(format!("Jobs that did not run: {}.", trace.outcome.missed));
+    }
     let waits = trace.outcome.waits.iter().map(|(client, wait)| {
-        let wait = rounded(*wait).to_string();
-        [&client.to_string(), " for ", &wait, " s"].concat()
+        let wait = exact(*wait);
+        [&client.to_string(), " for ", &wait].concat()
     });
     let waits: Vec<String> = waits.collect();
     if !waits.is_empty() {
@@ -21,14 +24,15 @@ pub fn facts(trace: &Trace, lines: &[Line]) -> Vec<String> {
 
 fn fact(trace: &Trace, lines: &[Line], Proof { fact, events }: &Proof) -> String {
     let outcome = &trace.outcome;
-    let for_a_while =
-        |what: &str, length: Duration| [what, " for ", &rounded(length).to_string(), " s"].concat();
+    let for_a_while = |what: &str, length: Duration| [what, " for ", &exact(length)].concat();
     let count = |what: &str, number: u32| [what, ": ", &number.to_string()].concat();
     let what = match fact {
         Fact::Overwritten => {
             count("Late writes that replaced a later holder’s value", outcome.overwritten)
         }
         Fact::LostUpdates => count("Writes that replaced unread data", outcome.lost_updates),
+        Fact::Duplicates => count("E-mails that were sent again", outcome.duplicates),
+        Fact::Stepdowns => count("Leaders that gave up while they had the lock", outcome.stepdowns),
         Fact::LateAccepted => count("Late writes accepted", outcome.late_accepted),
         Fact::LateRejected => count("Late writes refused", outcome.late_rejected),
         Fact::Conflicts => count("Writes refused that were not late", outcome.conflicts),

@@ -9,6 +9,10 @@ pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
     match *kind {
         FaultKind::Pause { client, .. } => format!("{client}’s pause"),
         FaultKind::Crash { client } => format!("{client}’s crash"),
+        FaultKind::Outage { .. } => format!("outage of {service}"),
+        FaultKind::Hang { client, .. } => format!("{client}’s hang"),
+        FaultKind::Stop { client } => format!("{client}’s shutdown"),
+        FaultKind::Revoke { client } => format!("removal of {client}’s lock"),
         FaultKind::Delay { client, route, by } => {
             let what = if by.is_some() { "delay" } else { "loss" };
             format!("{what} of {}", route_name(client, route, setup))

@@ -2,6 +2,7 @@
 
 mod facts;
 mod faults;
+mod folds;
 mod log;
 pub(crate) mod names;
 mod services;
@@ -10,9 +11,11 @@ mod steps;
 
 pub use facts::facts;
 pub(crate) use faults::{fault_name, message_name, route_name};
+pub(crate) use folds::Folds;
 pub use log::{Line, log, log_text};
 pub use names::{
-    actor_name, capital, class_meaning, class_name, clients, clock, list, policy_name,
-    program_name, renewal_meaning, scenario_name, service_name, stored_name, why_unavailable,
+    actor_name, capital, class_meaning, class_name, clients, clock, exact, instant, list,
+    policy_name, program_name, receiver_name, renewal_meaning, scenario_name, service_name,
+    stored_name, why_unavailable, workload_name,
 };
 pub(crate) use names::{grouped, rounded, server_name};

@@ -3,7 +3,7 @@
 use super::services::service_words;
 use crate::sim::{
     ClientId, Duration, Node, OutcomeClass, Params, Policy, Ppm, Renewal, Scenario, ServerId,
-    ServiceKind, Setup, Time,
+    ServiceKind, Setup, Time, Workload,
 };
 
 /// A whole number with a comma between its thousands.
@@ -34,7 +34,7 @@ pub fn why_unavailable(policy: Policy, params: &Params) -> Option<&'static str> 
         _ if params.allows(policy) => None,
         Policy::Fencing => words.without_tokens,
         Policy::Value => words.without_values,
-        Policy::Any | Policy::Conditional => None,
+        Policy::Any | Policy::Conditional | Policy::Idempotent => None,
     }
 }
 
@@ -50,6 +50,11 @@ pub fn scenario_name(scenario: Scenario) -> &'static str {
         Scenario::Partition => "A is cut off from the lock",
         Scenario::ClockJump => "One server’s clock jumps",
         Scenario::Failover => "The lock server fails",
+        Scenario::Outage => "The lock service is down",
+        Scenario::Hang => "A hangs",
+        Scenario::Stop => "A is shut down",
+        Scenario::Revoke => "A’s lock is taken away",
+        Scenario::Late => "B’s timer is late",
         Scenario::Custom => "Faults of your own",
     }
 }
@@ -61,6 +66,7 @@ pub fn policy_name(policy: Policy) -> &'static str {
         Policy::Fencing => "fencing tokens",
         Policy::Conditional => "versions",
         Policy::Value => "lock values",
+        Policy::Idempotent => "idempotency keys",
     }
 }
 
@@ -75,6 +81,9 @@ pub fn class_name(class: OutcomeClass) -> &'static str {
         OutcomeClass::Corrupted => "lost",
         OutcomeClass::AtRisk => "luck",
         OutcomeClass::Stuck => "stuck",
+        OutcomeClass::Duplicated => "twice",
+        OutcomeClass::Interrupted => "halted",
+        OutcomeClass::Incomplete => "unknown",
         OutcomeClass::Protected => "guarded",
         OutcomeClass::Safe => "fine",
     }
@@ -86,6 +95,9 @@ pub fn class_meaning(class: OutcomeClass) -> &'static str {
         OutcomeClass::Corrupted => "data is lost",
         OutcomeClass::AtRisk => "only luck saves the data",
         OutcomeClass::Stuck => "somebody never gets to save",
+        OutcomeClass::Duplicated => "an e-mail is sent twice",
+        OutcomeClass::Interrupted => "the work is interrupted",
+        OutcomeClass::Incomplete => "the run is cut short",
         OutcomeClass::Protected => "the check protects the data",
         OutcomeClass::Safe => "nothing is lost",
     }
@@ -103,7 +115,7 @@ pub fn stored_name(stored: Option<ClientId>) -> String {
 pub fn actor_name(actor: Node, setup: &Setup) -> String {
     match actor {
         Node::Client(client) => client.to_string(),
-        Node::Storage => "storage".into(),
+        Node::Storage => receiver_name(setup.params()).into(),
         Node::Server(server) => server_name(server, setup),
     }
 }
@@ -155,6 +167,46 @@ pub fn rounded(length: Duration) -> Duration {
 /// An instant as sentences give it, as the time since the run began.
 pub fn clock(at: Time) -> Duration {
     rounded(at.since(Time::ZERO))
+}
+
+/// A length with its units, exact to the millisecond: "8.25 s", "10 min", "24 h 0.02 s".
+pub fn exact(length: Duration) -> String {
+    let Some(length) = length.finite().map(rounded) else {
+        return "unlimited time".into();
+    };
+    if length <= MOST_IN_SECONDS {
+        return format!("{length} s");
+    }
+    let (minutes, rest) =
+        (length.as_millis() / 60_000, Duration::from_millis(length.as_millis() % 60_000));
+    let parts =
+        [format!("{} h", minutes / 60), format!("{} min", minutes % 60), format!("{rest} s")];
+    parts.into_iter().filter(|part| !part.starts_with("0 ")).collect::<Vec<_>>().join(" ")
+}
+
+/// Longer lengths are given in minutes and hours.
+pub const MOST_IN_SECONDS: Duration = Duration::from_secs(300);
+
+/// An instant with its units, as the time since the run began.
+pub fn instant(at: Time) -> String {
+    exact(at.since(Time::ZERO))
+}
+
+/// What clients do with the lock, as a heading.
+pub fn workload_name(workload: Workload) -> &'static str {
+    match workload {
+        Workload::Update => "One update",
+        Workload::Cron => "A scheduled job",
+        Workload::Leader => "A leader",
+    }
+}
+
+/// What gets the result of the work.
+pub fn receiver_name(params: &Params) -> &'static str {
+    match params.workload {
+        Workload::Update | Workload::Leader => "storage",
+        Workload::Cron => "receiver",
+    }
 }
 
 /// Several things in a row: "1", "1 and 2", "1, 2 and 3".

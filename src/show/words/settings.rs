@@ -2,10 +2,10 @@
 //! them. All other texts use the same names.
 
 use crate::link::{Key, Query, Value, faults};
-use crate::show::words::{policy_name, rounded, scenario_name, service_name};
+use crate::show::words::{exact, instant, policy_name, scenario_name, service_name, workload_name};
 use crate::sim::{
     ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
-    SequencerCheck, ServiceKind, Time, TokenSource,
+    SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 
 /// What a key is called; nothing, if it says only how a run is shown.
@@ -23,6 +23,13 @@ pub fn name(key: &str) -> Option<&'static str> {
         "again" => "Clients begin again if they could not save",
         "mark" => "Reads show the token too",
         "recheck" => "Clients check that their key still exists after waiting",
+        "workload" => "Workload",
+        "every" => "The job is due every",
+        "hold" => "Minimum hold",
+        "interval" => "Time between renewals",
+        "deadline" => "Deadline for a renewal",
+        "unlock" => "Clients release the lock",
+        "shutdown" => "A client that is shut down",
         "work" => "Work",
         "latency" => "Latency",
         "jitter" => "Jitter",
@@ -50,16 +57,16 @@ pub fn name(key: &str) -> Option<&'static str> {
 pub fn value(key: &Key, query: &Query) -> String {
     let printed = key.kind.print((key.get)(query));
     match (key.name, (key.get)(query)) {
-        ("lease", _) => lease(query),
+        ("lease", Value::Length(_)) => lease(query),
         ("latency" | "jitter" | "retry" | "lag", _) => printed + " ms",
         ("slew", _) => printed + " ppm",
-        (_, Value::Length(_)) => printed + " s",
+        (_, Value::Length(length)) => exact(length),
         (_, Value::Switch(on)) => if on { "yes" } else { "no" }.into(),
         (_, Value::Faults(list)) => {
             list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
         }
         (_, Value::Starts(starts)) => {
-            let asks = |client| format!("{client} at {} s", starts.of(client).since(Time::ZERO));
+            let asks = |client| format!("{client} at {}", instant(starts.of(client)));
             query.setup().clients().map(asks).collect::<Vec<String>>().join(", ")
         }
         (name, Value::Word(word)) => choice(name, word).into(),
@@ -82,6 +89,16 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             Renewal::On => "Yes",
             Renewal::Off => "No",
             Renewal::Work => "Until it sends its write",
+        },
+        "workload" => workload_name(Workload::from_word(word)?),
+        "unlock" => match Unlock::from_word(word)? {
+            Unlock::Confirmed => "After the commit",
+            Unlock::Early => "Before the commit",
+        },
+        "shutdown" => match Shutdown::from_word(word)? {
+            Shutdown::Auto => "Does as its library does",
+            Shutdown::Release => "Releases its lock",
+            Shutdown::Keep => "Leaves its lock behind",
         },
         "token" => match TokenSource::from_word(word)? {
             TokenSource::None => "None",
@@ -120,11 +137,11 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
 
 /// The lease that is asked for, and the one that is granted if that is another one.
 fn lease(query: &Query) -> String {
-    let (asked, granted) = (query.params.lease, query.setup().granted_lease());
-    match rounded(granted) == rounded(asked) {
-        true => format!("{asked} s"),
+    let (asked, granted) = (exact(query.params.lease), exact(query.setup().granted_lease()));
+    match granted == asked {
+        true => asked,
         false => {
-            format!("{asked} s, of which {} makes {granted} s", service_name(query.params.service))
+            format!("{asked}, of which {} makes {granted}", service_name(query.params.service))
         }
     }
 }

@@ -166,6 +166,16 @@ pub enum Connection {
     },
 }
 
+impl Connection {
+    /// The longest wait before a client connects again.
+    pub fn longest_reconnect(self) -> Duration {
+        match self {
+            Connection::Kept => Duration::ZERO,
+            Connection::Closed { reconnect } => reconnect,
+        }
+    }
+}
+
 /// When a client's library draws a conclusion from silence.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Deadline {

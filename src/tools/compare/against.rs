@@ -70,9 +70,10 @@ pub fn other_service(service: ServiceKind) -> ServiceKind {
 /// the service has no tokens.
 fn other_check(params: &Params) -> Policy {
     match params.storage {
+        Policy::Any if params.allows(Policy::Idempotent) => Policy::Idempotent,
         Policy::Any if params.allows(Policy::Fencing) => Policy::Fencing,
         Policy::Any => Policy::Conditional,
-        Policy::Fencing | Policy::Conditional | Policy::Value => Policy::Any,
+        Policy::Fencing | Policy::Conditional | Policy::Value | Policy::Idempotent => Policy::Any,
     }
 }
 

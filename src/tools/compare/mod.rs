@@ -111,6 +111,16 @@ fn plain(kind: EventKind) -> EventKind {
         | EventKind::GaveUp { .. }
         | EventKind::Releasing
         | EventKind::StartedOver
+        | EventKind::KeepsAsking { .. }
+        | EventKind::PeriodBegan { .. }
+        | EventKind::Due { .. }
+        | EventKind::Skipped { .. }
+        | EventKind::Lingers { .. }
+        | EventKind::Hung
+        | EventKind::Recovered
+        | EventKind::Stopped { .. }
+        | EventKind::OutageBegan
+        | EventKind::OutageEnded
         | EventKind::Finished
         | EventKind::Ended { .. }
         | EventKind::WaiterGone { .. }
@@ -129,5 +139,5 @@ fn plain(kind: EventKind) -> EventKind {
 
 fn plain_write(write: Write) -> Write {
     let (token, value, base, sent) = (None, None, Version::default(), Time::ZERO);
-    Write { client: write.client, token, value, base, sent }
+    Write { token, value, base, sent, ..write }
 }

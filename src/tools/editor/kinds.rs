@@ -34,18 +34,21 @@ pub(super) fn kinds(setup: &Setup, whose: Whose) -> Vec<FaultKind> {
                     length: Some(length),
                 }));
             }
-            let by = setup.granted_lease();
+            let by = setup.params().finite_lease();
             let set = |to| FaultKind::SetClock { client, to, by };
             kinds.extend([Direction::Back, Direction::Ahead].map(set));
             kinds.push(FaultKind::Split { client, length: Some(length) });
+            kinds.extend([Some(length), None].map(|length| FaultKind::Hang { client, length }));
+            kinds.extend([FaultKind::Stop { client }, FaultKind::Revoke { client }]);
             kinds
         }
         Whose::Service => {
-            let by = setup.granted_lease() + Duration::from_secs(1);
+            let by = setup.params().finite_lease() + Duration::from_secs(1);
             let mut kinds = vec![FaultKind::Failover];
             kinds.extend(servers().map(|server| FaultKind::Jump { server, by }));
             let down = Some(DOWN);
             kinds.extend(servers().map(|server| FaultKind::ServerCrash { server, down }));
+            kinds.push(FaultKind::Outage { length });
             kinds
         }
     }

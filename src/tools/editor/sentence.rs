@@ -85,12 +85,19 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
             FaultKind::Jump { .. } | FaultKind::SetClock { .. } => "by",
             FaultKind::Partition { length: None, .. }
             | FaultKind::ServerCrash { down: None, .. }
+            | FaultKind::Hang { length: None, .. }
             | FaultKind::Split { length: None, .. } => "for good",
-            FaultKind::Crash { .. } | FaultKind::Delay { by: None, .. } | FaultKind::Failover => "",
+            FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
+            | FaultKind::Delay { by: None, .. }
+            | FaultKind::Failover => "",
             FaultKind::Pause { .. }
+            | FaultKind::Outage { .. }
             | FaultKind::Delay { .. }
             | FaultKind::Partition { .. }
             | FaultKind::ServerCrash { .. }
+            | FaultKind::Hang { .. }
             | FaultKind::Split { .. } => "for",
         },
     })
@@ -148,18 +155,10 @@ pub fn next_fault(times: &FaultTimes) -> Fault {
 }
 
 fn victim(kind: &FaultKind) -> Node {
-    match *kind {
-        FaultKind::Pause { client, .. }
-        | FaultKind::Crash { client }
-        | FaultKind::Delay { client, .. }
-        | FaultKind::Partition { client, .. }
-        | FaultKind::SetClock { client, .. }
-        | FaultKind::Split { client, .. } => Node::Client(client),
-        FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => {
-            Node::Server(server)
-        }
-        FaultKind::Failover => Node::Server(ServerId::FIRST),
+    if let FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } = *kind {
+        return Node::Server(server);
     }
+    kind.client().map_or(Node::Server(ServerId::FIRST), Node::Client)
 }
 
 /// All faults that can happen to a client or a server in a run.
@@ -196,6 +195,11 @@ fn phrase(kind: &FaultKind) -> String {
     match kind {
         FaultKind::Pause { .. } => "freezes".into(),
         FaultKind::Crash { .. } => "crashes".into(),
+        FaultKind::Hang { length: Some(_), .. } => "hangs in its work".into(),
+        FaultKind::Hang { length: None, .. } => "hangs, and never recovers".into(),
+        FaultKind::Stop { .. } => "is shut down".into(),
+        FaultKind::Revoke { .. } => "has its lock taken away".into(),
+        FaultKind::Outage { .. } => "is down, with all servers".into(),
         FaultKind::Delay { route, by: Some(_), .. } => format!("has {} held up", message(*route)),
         FaultKind::Delay { route, by: None, .. } => format!("loses {} on the way", message(*route)),
         FaultKind::Partition { server: None, .. } => "cannot reach the lock service".into(),
@@ -228,13 +232,17 @@ fn message(route: Route) -> String {
 
 fn length(kind: &FaultKind) -> Option<Duration> {
     match *kind {
-        FaultKind::Pause { length, .. } => Some(length),
+        FaultKind::Pause { length, .. } | FaultKind::Outage { length } => Some(length),
         FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => Some(by),
         FaultKind::Delay { by: length, .. }
         | FaultKind::Partition { length, .. }
         | FaultKind::ServerCrash { down: length, .. }
+        | FaultKind::Hang { length, .. }
         | FaultKind::Split { length, .. } => length,
-        FaultKind::Crash { .. } | FaultKind::Failover => None,
+        FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
+        | FaultKind::Failover => None,
     }
 }
 

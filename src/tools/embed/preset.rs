@@ -1,7 +1,7 @@
 //! The file names of the runs that have a picture.
 
 use crate::link::{KEYS, Query};
-use crate::sim::{Params, Policy, Scenario};
+use crate::sim::{Params, Policy, Workload};
 
 /// The file name of the picture of a run, without its extension. Only presets have a picture: a
 /// service with a scenario, and defaults for all else. Such a run also has one with fencing tokens,
@@ -18,9 +18,11 @@ pub fn picture(query: &Query) -> Option<String> {
     let ending = match storage {
         Policy::Any => "",
         Policy::Fencing => "-fencing",
-        Policy::Conditional | Policy::Value => return None,
+        Policy::Conditional | Policy::Value | Policy::Idempotent => return None,
     };
-    let has_one = is_preset && scenario != Scenario::Custom && query.view.compare.is_none();
+    let has_one = is_preset
+        && Workload::Update.scenarios().contains(&scenario)
+        && query.view.compare.is_none();
     has_one.then(|| [service.word(), "-", scenario.word(), ending].concat())
 }
 

@@ -3,10 +3,10 @@
 use super::{StepWriter, in_all};
 use crate::show::words::faults::message_name;
 use crate::show::words::names::value;
-use crate::show::words::names::{capital, clock, grouped, list, rounded, server_name};
+use crate::show::words::names::{capital, exact, grouped, instant, list, server_name};
 use crate::sim::{
     ClientId, Direction, Duration, Event, EventKind, GaveUp, LeaseClock, Node, Policy, Ppm,
-    ServerId, Time,
+    ServerId, Skip, Time, Unlock,
 };
 
 impl StepWriter<'_> {
@@ -26,8 +26,10 @@ impl StepWriter<'_> {
                     (None, Some(value)) => format!(", under the random value {value}"),
                     (None, None) => String::new(),
                 };
-                let until = if until > event.at {
-                    format!("it can count on it until {} s", clock(until))
+                let until = if until == Time::NEVER {
+                    "the lock never expires".into()
+                } else if until > event.at {
+                    format!("it can count on it until {}", instant(until))
                 } else {
                     "its lease is over already".into()
                 };
@@ -84,13 +86,13 @@ impl StepWriter<'_> {
                         ", leaves its token there,"
                     }
                     Policy::Value => ", leaves its lock value there,",
-                    Policy::Any | Policy::Fencing | Policy::Conditional => "",
+                    Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => "",
                 };
                 format!("{me} reads {} from the storage{left} and begins its work.", value(stored))
             }
             EventKind::Paused { length } => {
                 let length = self.until(index, |kind| kind == EventKind::Woke).unwrap_or(length);
-                format!("{me} freezes for {} s.", rounded(length))
+                format!("{me} freezes for {}.", exact(length))
             }
             EventKind::Woke => format!("{me} wakes up and goes on."),
             EventKind::Crashed => format!("{me} crashes, and does not come back."),
@@ -111,6 +113,9 @@ impl StepWriter<'_> {
                 };
                 format!("{me} sends its write{with}.{blocks}")
             }
+            EventKind::WriteAnswered { accepted: true } if !self.setup.params().hold.is_zero() => {
+                format!("{me} hears that its data is saved.")
+            }
             EventKind::WriteAnswered { accepted: true } => {
                 format!("{me} hears that its data is saved, and gives the lock back.")
             }
@@ -127,6 +132,10 @@ impl StepWriter<'_> {
                 GaveUp::Obeyed => {
                     format!("{me} notices that its lease is over, and stops without writing.")
                 }
+                GaveUp::Resigned if self.judge.holds(me) => {
+                    format!("{me} stops leading, though the lock is still its own.")
+                }
+                GaveUp::Resigned => format!("{me} stops leading."),
                 GaveUp::InDoubt => format!("{me} takes no chance, and stops without writing."),
                 GaveUp::SessionEnded => {
                     format!("{me}’s library reports its session as lost. {me} stops waiting.")
@@ -140,7 +149,7 @@ impl StepWriter<'_> {
             EventKind::Delayed { route, topic, by } => {
                 let message = capital(&message_name(me, route, topic, self.setup));
                 match by {
-                    Some(by) => format!("{message} is held up on its way for {} s.", rounded(by)),
+                    Some(by) => format!("{message} is held up on its way for {}.", exact(by)),
                     None => format!("{message} is lost on its way."),
                 }
             }
@@ -155,7 +164,37 @@ impl StepWriter<'_> {
             }
             EventKind::ClockSet { to, by, rate } => self.tell_clock(me, to, by, rate),
             EventKind::StartedOver => format!("{me} begins again."),
-            EventKind::Releasing | EventKind::Finished => return None,
+            EventKind::KeepsAsking { until } => format!(
+                "{me} goes on asking in vain. Its tries until {} are not counted.",
+                instant(until)
+            ),
+            EventKind::Skipped { period, why } => {
+                let why = match why {
+                    Skip::Refused => "it does not get the lock",
+                    Skip::Unanswered => "it gets no answer in time",
+                    Skip::Busy => "it is still busy",
+                };
+                format!("{me} skips job {period}: {why}.")
+            }
+            EventKind::Lingers { until } => {
+                format!("{me} puts off its release until {}, for its minimum hold.", instant(until))
+            }
+            EventKind::Hung => format!("{me}’s work hangs. Its library does not notice."),
+            EventKind::Recovered => format!("{me}’s work goes on."),
+            EventKind::Stopped { releases: true } => format!("{me} is shut down in good order."),
+            EventKind::Stopped { releases: false } => {
+                format!("{me} is shut down, and releases nothing.")
+            }
+            EventKind::Releasing
+                if self.setup.params().unlock == Unlock::Early
+                    && matches!(
+                        self.trace.events[..index].last()?.kind,
+                        EventKind::WriteSent { .. }
+                    ) =>
+            {
+                format!("{me} gives the lock back before its write is confirmed.")
+            }
+            EventKind::Releasing | EventKind::Finished | EventKind::Due { .. } => return None,
             EventKind::Queued { .. }
             | EventKind::Granted { .. }
             | EventKind::Ended { .. }
@@ -176,6 +215,9 @@ impl StepWriter<'_> {
             | EventKind::WriteWaits { .. }
             | EventKind::ServerDown { .. }
             | EventKind::ServerUp
+            | EventKind::PeriodBegan { .. }
+            | EventKind::OutageBegan
+            | EventKind::OutageEnded
             | EventKind::WriteAccepted { .. }
             | EventKind::WriteRejected { .. } => return None,
         })
@@ -187,7 +229,7 @@ impl StepWriter<'_> {
             Direction::Ahead => ("ahead", "fast"),
             Direction::Back => ("back", "slowly"),
         };
-        let what = format!("{me}’s clock is set {to} by {} s", rounded(by));
+        let what = format!("{me}’s clock is set {to} by {}", exact(by));
         match (rate, self.setup.params().profile().client_clock) {
             (Some(rate), _) => {
                 let rate = grouped(rate.get().into());
@@ -206,7 +248,7 @@ impl StepWriter<'_> {
     fn tell_renewals(&self, index: usize, me: ClientId, until: Time) -> String {
         let (mut more, mut last, mut lapsed, mut gaps) = (0, until, false, false);
         let own = self.trace.events[index + 1..].iter().filter(|event| event.client() == Some(me));
-        for event in own.take_while(|event| event.kind != EventKind::StartedOver) {
+        for event in own.take_while(|event| !event.kind.begins_attempt()) {
             match event.kind {
                 EventKind::Extended { until } => {
                     more += 1;
@@ -219,32 +261,32 @@ impl StepWriter<'_> {
         }
         let at = self.trace.events[index].at;
         if until <= at {
-            let until = clock(until);
+            let until = instant(until);
             return format!(
-                "{me} reads an old answer: its lease was renewed until {until} s. That is over by now."
+                "{me} reads an old answer: its lease was renewed until {until}. That is over by now."
             );
         }
-        let (until, last) = (clock(until), clock(last));
+        let (until, last) = (instant(until), instant(last));
         if !self.judge.holds(me) {
             return format!(
-                "{me} hears that its lease is renewed until {until} s. But its lock is gone."
+                "{me} hears that its lease is renewed until {until}. But its lock is gone."
             );
         }
         let gaps = if gaps { ", but not always in time" } else { "" };
         let again = match more {
             0 => String::new(),
-            1 => format!(" {me} renews it once more, until {last} s{gaps}."),
-            _ => format!(" {me} renews it {more} times more, until {last} s{gaps}."),
+            1 => format!(" {me} renews it once more, until {last}{gaps}."),
+            _ => format!(" {me} renews it {more} times more, until {last}{gaps}."),
         };
-        let lease = rounded(self.setup.granted_lease());
+        let lease = exact(self.setup.granted_lease());
         if !self.setup.job(me).renew {
             // Its session was kept alive while it waited, and is so once more.
             return format!(
-                "{me} renews its lease of {lease} s, as it did while it waited. It now ends at {until} s, by {me}’s clock."
+                "{me} renews its lease of {lease}, as it did while it waited. It now ends at {until}, by {me}’s clock."
             );
         }
         format!(
-            "{me}’s lease of {lease} s is renewed. It now ends at {until} s, by {me}’s clock.{again}"
+            "{me}’s lease of {lease} is renewed. It now ends at {until}, by {me}’s clock.{again}"
         )
     }
 
@@ -298,9 +340,9 @@ impl StepWriter<'_> {
         if let Some(length) = length {
             let healed = self.until(index, |kind| kind == EventKind::Reconnected { server });
             let length = healed.unwrap_or(length);
-            let (end, length) = (self.end(server), rounded(length));
+            let (end, length) = (self.end(server), exact(length));
             return Some(format!(
-                "{me} cannot reach {end} for {length} s, but it can reach the storage."
+                "{me} cannot reach {end} for {length}, but it can reach the storage."
             ));
         }
         let same = |event: &Event| match event.kind {

@@ -4,6 +4,7 @@ mod client;
 mod refusals;
 mod service;
 mod storage;
+mod workload;
 
 use super::services::{ServiceWords, service_words};
 use crate::sim::{
@@ -48,7 +49,7 @@ impl Known {
         match kind {
             EventKind::Paused { .. } => self.paused = true,
             EventKind::Woke => self.paused = false,
-            EventKind::Crashed => self.dead = true,
+            EventKind::Crashed | EventKind::Stopped { .. } => self.dead = true,
             EventKind::Refused { .. } => self.refused = true,
             EventKind::Extended { .. } => self.renewed = true,
             EventKind::PromiseOver => self.lapsed = true,
@@ -57,7 +58,7 @@ impl Known {
             EventKind::Reconnected { server: None } => self.cut_off = false,
             EventKind::BackInTouch => (self.in_doubt, self.regained) = (false, true),
             EventKind::Acquired { .. } => self.acquired = true,
-            EventKind::StartedOver => {
+            EventKind::StartedOver | EventKind::Due { .. } => {
                 let Known { paused, dead, cut_off, granted, keys, .. } = *self;
                 *self = Known { paused, dead, cut_off, granted, keys, ..Known::default() };
             }
@@ -110,6 +111,9 @@ impl<'a> StepWriter<'a> {
     /// The sentence for an event. `None`: it needs no step of its own, because another one tells
     /// enough.
     pub fn tell(&self, index: usize, event: &Event) -> Option<String> {
+        if let Some(text) = self.tell_workload(event) {
+            return Some(text);
+        }
         match event.actor {
             Node::Client(client) => self.tell_client(index, event, client),
             Node::Server(server) => self.tell_server(index, event, server),
@@ -149,9 +153,12 @@ impl<'a> StepWriter<'a> {
             return false;
         }
         let own = self.trace.events[index..].iter().filter(|event| event.client() == Some(me));
-        let end = own
-            .map(|event| event.kind)
-            .find(|kind| matches!(kind, EventKind::Acquired { .. } | EventKind::Refused { .. }));
+        let end = own.map(|event| event.kind).find(|kind| {
+            matches!(
+                kind,
+                EventKind::Acquired { .. } | EventKind::Refused { .. } | EventKind::Due { .. }
+            )
+        });
         match end {
             Some(kind) => matches!(kind, EventKind::Refused { .. }),
             None => self.known(me).refused && self.trace.outcome.waiting.contains(&me),

@@ -2,7 +2,7 @@
 
 use super::StepWriter;
 use crate::show::words::names::{
-    actor_name, clock, grouped, list, rounded, server_name, too_early,
+    actor_name, exact, grouped, instant, list, server_name, too_early,
 };
 use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId};
 
@@ -17,6 +17,12 @@ impl StepWriter<'_> {
         let name = server_name(server, self.setup);
         let several = self.setup.servers() > 1;
         Some(match event.kind {
+            EventKind::Queued { client, .. }
+            | EventKind::WaiterGone { client, why: Ended::Released }
+                if !self.setup.job(client).waits =>
+            {
+                return None;
+            }
             EventKind::Queued { client, token } => match token {
                 Some(token) => {
                     format!("{client} has to wait. {service} gives it token {token} already.")
@@ -60,12 +66,25 @@ impl StepWriter<'_> {
                 format!("{service} takes the lock back from {client}.")
             }
             EventKind::Ended { client, why: Ended::Expired } => (self.words().expired)(client),
+            EventKind::Ended { client, why: Ended::Revoked } => {
+                format!("Somebody takes the lock away from {client}.{}", self.unknown_to(client))
+            }
+            EventKind::OutageBegan => {
+                let length = self.until(index, |kind| kind == EventKind::OutageEnded);
+                let length = length.map(|it| format!(" for {}", exact(it))).unwrap_or_default();
+                format!("{service} answers nobody{length}, and forgets nothing.")
+            }
+            EventKind::OutageEnded => self
+                .words()
+                .election
+                .as_ref()
+                .map_or_else(|| format!("{service} answers again."), |it| it.won.into()),
             EventKind::Remembered { client } => format!(
                 "The replica has not heard that {client}’s lock has ended, so {client} has it again."
             ),
             EventKind::HeldBack { until } => format!(
-                "{service} gives the lock to nobody until {} s, because its holder has failed.",
-                clock(until)
+                "{service} gives the lock to nobody until {}, because its holder has failed.",
+                instant(until)
             ),
             EventKind::WaiterGone { client, why: Ended::Released } => {
                 format!("{client} leaves the queue.")
@@ -100,7 +119,7 @@ impl StepWriter<'_> {
                 let servers = list(&servers);
                 match why {
                     Ended::Forgotten => format!("So {client}’s key there is gone."),
-                    Ended::Deleted { .. } | Ended::Released => {
+                    Ended::Deleted { .. } | Ended::Released | Ended::Revoked => {
                         format!("{servers} {delete} {client}’s key.")
                     }
                     Ended::Expired => {
@@ -109,24 +128,24 @@ impl StepWriter<'_> {
                 }
             }
             EventKind::Jumped { by } => {
-                let what = format!("The clock of {name} jumps ahead by {} s.", rounded(by));
+                let what = format!("The clock of {name} jumps ahead by {}.", exact(by));
                 let why_not =
                     self.words().clock_jump.map(|why| [" Nothing happens. ", why].concat());
                 what + &why_not.unwrap_or_default()
             }
             EventKind::Slewed { by, rate } => format!(
-                "The clock of {name} is set ahead by {} s, little by little: it runs {} ppm too fast. A \
-                 lease of {} s ends up to {} early.",
-                rounded(by),
+                "The clock of {name} is set ahead by {}, little by little: it runs {} ppm too fast. A \
+                 lease of {} ends up to {} early.",
+                exact(by),
                 grouped(rate.get().into()),
-                rounded(self.setup.granted_lease()),
-                too_early(self.setup.granted_lease(), rate, by)
+                exact(self.setup.params().finite_lease()),
+                too_early(self.setup.params().finite_lease(), rate, by)
             ),
             EventKind::LeaderLost => self.words().election.as_ref()?.lost.into(),
             EventKind::LeaderElected => self.words().election.as_ref()?.won.into(),
             EventKind::Promoted { behind } => self.tell_promotion(index, behind),
             EventKind::LivesOn { client, length } => {
-                let length = length.map(|length| format!(" for {} s", rounded(length)));
+                let length = length.map(|length| format!(" for {}", exact(length)));
                 let length = length.unwrap_or_default();
                 format!("The old server lives on{length}, and {client} still talks to it.")
             }
@@ -135,7 +154,7 @@ impl StepWriter<'_> {
             }
             EventKind::ServerDown { .. } => {
                 let down = self.until(index, |kind| kind == EventKind::ServerUp);
-                let down = down.map(|down| format!(" for {} s", rounded(down))).unwrap_or_default();
+                let down = down.map(|down| format!(" for {}", exact(down))).unwrap_or_default();
                 format!("{name} is down{down}, and forgets everything.")
             }
             EventKind::ServerUp => format!("{name} is back."),
@@ -156,8 +175,8 @@ impl StepWriter<'_> {
             knows.map(|client| format!(" It knows of {client}’s lock.")).unwrap_or_default();
         let remark = self.words().promotion.map(|remark| [" ", remark].concat());
         format!(
-            "The {service} server fails. Its replica takes over, and is {} s behind.{knows}{}",
-            rounded(behind),
+            "The {service} server fails. Its replica takes over, and is {} behind.{knows}{}",
+            exact(behind),
             remark.unwrap_or_default()
         )
     }

@@ -2,7 +2,7 @@
 
 use super::StepWriter;
 use crate::show::words::names::value;
-use crate::sim::{Event, EventKind, Refusal};
+use crate::sim::{Event, EventKind, Refusal, Unlock};
 
 impl StepWriter<'_> {
     pub(super) fn tell_storage(&self, event: &Event) -> Option<String> {
@@ -17,7 +17,11 @@ impl StepWriter<'_> {
                     }
                     _ => format!("It now has {}.", value(Some(client))),
                 };
-                Some(if late {
+                Some(if late && self.setup.params().unlock == Unlock::Early {
+                    format!(
+                        "The storage saves {client}’s data, though {client} has no lock any more. {what}"
+                    )
+                } else if late {
                     format!(
                         "The storage saves {client}’s data, though {client}’s lease is over. {what}"
                     )
@@ -39,6 +43,7 @@ impl StepWriter<'_> {
                     (Refusal::Token { .. }, None) => {
                         format!("The storage refuses {client}’s write: it has no token.")
                     }
+                    (Refusal::Duplicate, _) => return None,
                     (Refusal::Sequencer, _) => format!(
                         "The storage asks {} about {client}’s sequencer. It is not valid any more, so \
                          the storage refuses the write.",

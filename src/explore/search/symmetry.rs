@@ -1,0 +1,58 @@
+//! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
+
+use crate::sim::{FaultKind, ServerId, Setup};
+
+/// Some lock servers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Servers(u8);
+
+impl Servers {
+    /// The servers that behave alike, because no fault of the setup hits a single one of them. With
+    /// jitter there are none, because the messages of each take their own time.
+    pub fn alike(setup: &Setup) -> Servers {
+        let mut servers = Servers(0);
+        if setup.params().jitter.is_zero() {
+            servers.0 = (1 << setup.servers()) - 1;
+        }
+        for fault in setup.faults() {
+            if let Some(server) = server_of(fault.kind) {
+                servers.remove(server);
+            }
+        }
+        servers
+    }
+
+    pub fn remove(&mut self, server: ServerId) {
+        self.0 &= !(1 << server.index());
+    }
+
+    pub fn contains(self, server: ServerId) -> bool {
+        self.0 & 1 << server.index() != 0
+    }
+
+    pub fn is_first(self, server: ServerId) -> bool {
+        self.0.trailing_zeros() as usize == server.index()
+    }
+
+    pub fn count(self) -> u32 {
+        self.0.count_ones()
+    }
+}
+
+/// The server to which a fault happens, if it is one of several.
+pub fn server_of(kind: FaultKind) -> Option<ServerId> {
+    match kind {
+        FaultKind::Partition { server, .. } => server,
+        FaultKind::Delay { route, .. } => route.server(),
+        FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => Some(server),
+        FaultKind::Pause { .. }
+        | FaultKind::Outage { .. }
+        | FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
+        | FaultKind::SetClock { .. }
+        | FaultKind::Failover
+        | FaultKind::Hang { .. }
+        | FaultKind::Split { .. } => None,
+    }
+}

@@ -1,0 +1,141 @@
+//! Remedies for harms that the setup of the clients causes. Each is run before it is offered.
+
+use super::next::{Action, Next};
+use super::phrases::seconds;
+use super::run::{NEVER, Run, ServiceFaultKind};
+use crate::link::Query;
+use crate::sim::{
+    ClientId, Duration, Ending, Fault, FaultKind, Outcome, OutcomeClass, Params, Policy, Renewal,
+    Setup, Start, Unlock,
+};
+
+/// Suggested lengths are multiples of this.
+const ROUND: Duration = Duration::from_secs(5);
+
+/// A change in words, and the run with it.
+type Candidate = (String, Params);
+
+/// The first remedy that ends all harm, or else the first that makes it smaller.
+pub fn of_client(run: &Run) -> Option<Next> {
+    let (params, before) = (*run.setup().params(), &run.trace.outcome);
+    let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
+    let (says, candidates) = match before.class() {
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
+            "Commit first",
+            vec![(
+                "release the lock after the commit".into(),
+                Params { unlock: Unlock::Confirmed, ..params },
+            )],
+        ),
+        OutcomeClass::Duplicated => ("Send it once", against_duplicates(run)),
+        OutcomeClass::Stuck => ("Get the work going", against_standstill(run)),
+        OutcomeClass::Interrupted if before.missed > 0 => {
+            ("Miss fewer jobs", against_standstill(run))
+        }
+        OutcomeClass::Interrupted => (
+            if has_outage { "Ride out this outage" } else { "Keep leading" },
+            against_stepdowns(run),
+        ),
+        OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
+    };
+    let tried = candidates
+        .into_iter()
+        .filter(|(_, it)| *it != params && Setup::new(*it).is_ok())
+        .map(|(how, it)| {
+            let setup = Query::from(it).setup();
+            (how, *setup.params(), Outcome::of(setup))
+        });
+    let helpful = tried.filter(|(.., after)| is_better(after, before));
+    let (how, remedy, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
+    Some(Next { says: says.into(), how, action: Action::Remedy(remedy) })
+}
+
+/// No lock brings back the job of a client that has died, so one missed job may be left.
+fn is_better(after: &Outcome, before: &Outcome) -> bool {
+    let is_no_worse = before.is_stuck() || after.missed <= before.missed;
+    after.ending == Ending::Complete
+        && after.class() >= OutcomeClass::Interrupted
+        && is_no_worse
+        && (after.class() > before.class() || after.missed < before.missed)
+}
+
+fn longest_work(run: &Run) -> Duration {
+    run.setup().params().work.max(run.setup().job(ClientId::A).work)
+}
+
+fn with_lease(params: Params, lease: Duration) -> Candidate {
+    (format!("use a lease of {}", seconds(lease)), Params { lease, ..params })
+}
+
+fn against_duplicates(run: &Run) -> Vec<Candidate> {
+    let (setup, params) = (run.setup(), *run.setup().params());
+    let hold = (setup.last_start().since(setup.first_start()) + ROUND).round_up(ROUND);
+    vec![
+        (format!("keep the lock for at least {}", seconds(hold)), Params { hold, ..params }),
+        with_lease(params, (longest_work(run) * 2).round_up(ROUND).max(params.lease)),
+        ("use an idempotency key".into(), Params { storage: Policy::Idempotent, ..params }),
+    ]
+}
+
+fn against_standstill(run: &Run) -> Vec<Candidate> {
+    let params = *run.setup().params();
+    let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
+    let every = (lease + params.hold).max(params.every);
+    let mut candidates = vec![
+        with_lease(params, lease),
+        (
+            "do not renew, so that the lease limits the work".into(),
+            Params { renew: Renewal::Off, ..params },
+        ),
+        ("let clients begin again".into(), Params { retry_job: true, ..params }),
+        ("drop the minimum hold".into(), Params { hold: Duration::ZERO, ..params }),
+    ];
+    // A longer period would also hide a lock that is stuck.
+    if longest_work(run) >= params.every {
+        candidates
+            .push((format!("run it only every {}", seconds(every)), Params { every, ..params }));
+    }
+    candidates.extend(run.tries().find_map(|client| {
+        let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
+        let kill = Fault {
+            start: Start::At(hang.from + lease),
+            kind: FaultKind::Crash { client: client.id },
+        };
+        let mut custom = run.setup().as_custom();
+        custom.faults.push(kill).then(|| {
+            (format!("let a health check kill {} after {}", client.id, seconds(lease)), custom)
+        })
+    }));
+    candidates
+}
+
+fn against_stepdowns(run: &Run) -> Vec<Candidate> {
+    let params = *run.setup().params();
+    let trouble = run
+        .setup()
+        .faults()
+        .iter()
+        .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.kind.length());
+    let deadline = (trouble + Duration::from_secs(2)).round_up(ROUND);
+    let patient = Params { deadline: Some(deadline), ..params };
+    // A leader has to give up before its lease ends, or two can lead at once.
+    let lease = deadline + params.interval.unwrap_or(deadline / 2);
+    let longer = match lease <= run.setup().granted_lease()
+        && deadline + params.interval_for(params.lease) <= params.lease
+    {
+        true => (format!("use a deadline of {}", seconds(deadline)), patient),
+        false => {
+            let lease = lease.round_up(ROUND);
+            (
+                format!(
+                    "deadline {}, lease {}: a slower takeover",
+                    seconds(deadline),
+                    seconds(lease)
+                ),
+                Params { lease, ..patient },
+            )
+        }
+    };
+    let is_granted = |(_, it): &Candidate| it.profile().granted_lease >= lease;
+    [longer].into_iter().filter(is_granted).collect()
+}

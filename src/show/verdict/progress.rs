@@ -1,0 +1,106 @@
+//! Words for work that is done twice, not at all, or by the next leader. A sentence that follows
+//! the causes begins with a space.
+
+use super::harmless::end_of_work;
+use crate::show::phrases::{about, number, seconds};
+use crate::show::run::{NEVER, Run, ServiceFaultKind};
+use crate::show::words::{capital, service_name};
+use crate::sim::{Ended, Policy};
+
+/// How the second sender of the first duplicate came by the lock.
+pub fn duplicate(run: &Run) -> Option<String> {
+    let period = run.saved.iter().find(|saved| saved.is_duplicate)?.write.period;
+    let mails = run.saved.iter().filter(|saved| saved.write.period == period);
+    let mut senders: Vec<_> =
+        mails.map(|it| run.client_at(it.write.client, it.write.sent)).collect();
+    senders.sort_by_key(|sender| sender.turn);
+    let (first, second) = (senders.first()?, senders.get(1)?);
+    let (turn, id) = (run.turns[first.turn?], first.id);
+    let how = match turn.why? {
+        Ended::Released => format!("{id} released the lock after {}", about(turn.span.length())),
+        Ended::Expired if first.lost.is_some() => {
+            format!("{id}’s lease ended before {id} was done")
+        }
+        Ended::Expired | Ended::Forgotten | Ended::Revoked | Ended::Deleted { .. } => {
+            format!("{id}’s lock ended after {}", about(turn.span.length()))
+        }
+    };
+    let tokens = if run.setup().params().storage == Policy::Fencing {
+        " Both tokens were valid."
+    } else {
+        ""
+    };
+    Some(format!(" {how}, and {} found it free.{tokens}", second.id))
+}
+
+/// How many jobs were missed, and which lock stood in their way.
+pub fn missed(run: &Run) -> String {
+    let last = run.longest_miss().last();
+    let blocker = last.and_then(|job| {
+        run.turns.iter().find(|turn| turn.span.contains(job.due) && turn.span.to != NEVER)
+    });
+    let blocker = blocker
+        .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
+    let count = match run.trace.outcome.missed {
+        1 => "One job was".into(),
+        many => format!("{} jobs were", capital(&number(many as usize))),
+    };
+    format!("{} {count} missed.", blocker.unwrap_or_default())
+}
+
+/// Why the lock never becomes free, if it does not.
+pub fn stranded(run: &Run) -> Option<String> {
+    let id = run.turns.last().filter(|turn| turn.span.to == NEVER)?.client;
+    if run.setup().params().lease.finite().is_none() {
+        return Some(format!(" {id}’s lock never expires."));
+    }
+    let holder = run.client_at(id, NEVER);
+    let hang = holder.hangs.last().filter(|hang| hang.to == NEVER && holder.done == NEVER)?;
+    hang.contains(*holder.renewals.last()?)
+        .then(|| format!(" {id}’s library keeps renewing the lease."))
+}
+
+/// Title and reason for a scheduled job without harm.
+pub fn jobs_done(run: &Run) -> (String, String) {
+    let reason = match (run.refused.first(), run.tries().find(|it| it.skipped.is_some())) {
+        (Some(refused), _) => format!(
+            "{} did the job too, but the receiver dropped its e-mail.",
+            refused.write.client
+        ),
+        (None, Some(client)) => format!("{} did not get the lock, and skipped the job.", client.id),
+        (None, None) => "In each period, only one e-mail went through.".into(),
+    };
+    ("Each e-mail arrives once.".into(), reason)
+}
+
+/// Title and reason for leaders without harm. A takeover is named with its length.
+pub fn led(run: &Run) -> (String, String) {
+    let terms = || run.tries().filter(|it| it.got.is_some());
+    let first = terms().min_by_key(|it| it.got).unwrap_or(&run.clients[0]);
+    let last = terms().max_by_key(|it| it.got).unwrap_or(first);
+    let outage = run
+        .service_faults
+        .iter()
+        .find(|it| it.kind == ServiceFaultKind::Outage && Some(it.span.from) > first.got);
+    let what = match outage {
+        _ if first != last => {
+            let why = end_of_work(first).unwrap_or_else(|| format!("{} lost the lock", first.id));
+            format!("{why}, and {} took over.", last.id)
+        }
+        Some(outage) => format!(
+            "{} was down for {}, and {} went on.",
+            service_name(run.setup().params().service),
+            seconds(outage.span.length()),
+            first.id
+        ),
+        None => format!("Only {} led.", first.id),
+    };
+    let title = match run.longest_idle() {
+        Some(idle) => format!("No leader for {}.", about(idle.length())),
+        None if first == last => format!("{} keeps leading.", first.id),
+        None => format!("{} leads now.", last.id),
+    };
+    let refused =
+        run.refused.first().map(|it| format!(" The storage refused {}’s write.", it.write.client));
+    (title, format!("{what}{} Nothing is lost.", refused.unwrap_or_default()))
+}

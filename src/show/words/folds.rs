@@ -1,0 +1,119 @@
+//! Finds the repeats of a run, so that the log and the story tell them once.
+
+use std::collections::BTreeMap;
+use std::mem::discriminant;
+
+use crate::sim::{ClientId, Event, EventKind, Judge, Observer as _, Trace, Workload};
+
+/// How many of the periods told last a new one is compared with. Long work makes them alternate.
+const RECENT: usize = 3;
+
+/// The events that repeat earlier ones, and what is said in their place.
+pub struct Folds {
+    is_repeat: Vec<bool>,
+    notes: BTreeMap<usize, String>,
+}
+
+impl Folds {
+    /// Folds the periods of a scheduled job, or the updates of a leader.
+    pub fn of(trace: &Trace) -> Folds {
+        let mut folds =
+            Folds { is_repeat: vec![false; trace.events.len()], notes: BTreeMap::new() };
+        match trace.setup.params().workload {
+            Workload::Update => {}
+            Workload::Cron => folds.fold_periods(&trace.events),
+            Workload::Leader => {
+                trace.setup.clients().for_each(|id| folds.fold_updates(&trace.events, id))
+            }
+        }
+        folds
+    }
+
+    /// Whether an event needs no words of its own.
+    pub fn is_repeat(&self, event: usize) -> bool {
+        self.is_repeat[event]
+    }
+
+    /// The sentence for the repeats that begin with an event.
+    pub fn note(&self, event: usize) -> Option<String> {
+        self.notes.get(&event).cloned()
+    }
+
+    fn fold_periods(&mut self, events: &[Event]) {
+        let begins = |event: &Event| matches!(event.kind, EventKind::PeriodBegan { .. });
+        let mut start = events.iter().position(begins).unwrap_or_default();
+        let mut told: Vec<(usize, Vec<_>)> = Vec::new();
+        // Its first event, its first period, and the period that all of them are like.
+        let mut fold: Option<(usize, usize, Option<usize>)> = None;
+        for (number, period) in (1..).zip(events[start..].chunk_by(|_, next| !begins(next))) {
+            let mut kinds = Vec::new();
+            for kind in period.iter().map(|event| (event.actor, discriminant(&event.kind))) {
+                if !kinds.contains(&kind) {
+                    kinds.push(kind);
+                }
+            }
+            let like = told.iter().rev().take(RECENT).find(|(_, other)| {
+                other.len() == kinds.len() && other.iter().all(|kind| kinds.contains(kind))
+            });
+            if let Some(&(like, _)) = like {
+                let (event, first, model) = fold.get_or_insert((start, number, Some(like)));
+                *model = model.filter(|model| *model == like);
+                let model = model.map_or("earlier ones".into(), |model| format!("job {model}"));
+                let jobs = if *first == number {
+                    format!("Job {number} goes")
+                } else {
+                    format!("Jobs {first} to {number} go")
+                };
+                self.notes.insert(*event, format!("{jobs} like {model}."));
+                self.is_repeat[start..start + period.len()].fill(true);
+            } else {
+                fold = None;
+                told.push((number, kinds));
+            }
+            start += period.len();
+        }
+    }
+
+    fn fold_updates(&mut self, events: &[Event], me: ClientId) {
+        let mut judge = Judge::default();
+        let (mut update, mut before, mut fold) = (Vec::new(), None, None);
+        for (index, event) in events.iter().enumerate() {
+            match event.kind {
+                EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. }
+                    if write.client == me =>
+                {
+                    update.push(index);
+                    let result = (
+                        discriminant(&event.kind),
+                        judge.is_late(me),
+                        write.base < judge.version(),
+                    );
+                    if before.replace(result) == Some(result) {
+                        let (first, count) = fold.get_or_insert((update[0], 0));
+                        *count += 1;
+                        let updates = if *count == 1 { "update" } else { "updates" };
+                        self.notes.insert(
+                            *first,
+                            format!("{me} does {count} more {updates} with the same result."),
+                        );
+                        update.iter().for_each(|&event| self.is_repeat[event] = true);
+                    } else {
+                        fold = None;
+                    }
+                    update.clear();
+                }
+                _ if event.client() != Some(me) => {}
+                EventKind::Read { .. }
+                | EventKind::Checked { good: true }
+                | EventKind::WriteSent { .. } => update.push(index),
+                EventKind::WriteAnswered { .. } => self.is_repeat[index] = fold.is_some(),
+                EventKind::Acquired { .. }
+                | EventKind::Paused { .. }
+                | EventKind::Hung
+                | EventKind::Delayed { .. } => (before, fold) = (None, None),
+                _ => {}
+            }
+            judge.observe(*event);
+        }
+    }
+}
