@@ -86,3 +86,21 @@ fn longest_judged_without_events(bencher: Bencher) {
     let setup = Setup::new(params).expect("the setup is possible");
     bencher.bench(|| judge(black_box(setup)));
 }
+
+/// Cases from public reports, with runs of up to a day.
+const REPORTED: [&str; 8] = [
+    "service=redis&workload=cron&scenario=normal&starts=0,2&lease=30",
+    "service=redis&workload=cron&scenario=normal&starts=0,6&work=7",
+    "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2",
+    "service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2",
+    "service=redis&lease=none&scenario=crash",
+    "workload=leader&lease=30&interval=10&deadline=2&scenario=custom&faults=outage:service:8:7",
+    "lease=30&unlock=early&scenario=custom&faults=delay:A-storage:write:1",
+    "work=20&lease=60&scenario=custom&faults=revoke:A:5",
+];
+
+/// All that the page does for a link: the run, its diagnosis, a remedy, the story and the picture.
+#[divan::bench(args = REPORTED, sample_count = 20)]
+fn simulated_and_drawn(link: &str) -> String {
+    file(&scene(link).still(WIDTH), Theme::Light)
+}

@@ -2,7 +2,9 @@
 
 use lock_simulator::explore::table;
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Policy, Scenario, ServiceKind, ServiceOption};
+use lock_simulator::sim::{
+    Duration, Params, Policy, Scenario, ServiceKind, ServiceOption, Workload,
+};
 
 use crate::protocol::Service;
 
@@ -70,7 +72,7 @@ pub fn all() -> Vec<Cell> {
             for &storage in Policy::ALL {
                 let params = Params { service, ..Params::default() };
                 if params.allows(storage) {
-                    cells.extend(table::rows().map(|scenario| Cell {
+                    cells.extend(table::rows(Workload::Update).map(|scenario| Cell {
                         service,
                         scenario,
                         storage,

@@ -1,6 +1,8 @@
 //! Finer points of the model: claims about the services, each tried on real servers by runs of
 //! links.
 
+mod progress;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -397,13 +399,19 @@ fn consecutive(tried: &[Tried]) -> (String, bool) {
 pub async fn try_all(
     sandbox: &Sandbox,
     releases: &BTreeMap<String, String>,
+    text: &str,
 ) -> Result<Vec<ClaimResult>> {
     let mut results = Vec::new();
     let concerns = |point: &&Claim| {
         let release = releases.get(point.service.word());
         release.is_none_or(|release| (point.concerns)(release))
     };
-    let points: Vec<&Claim> = CLAIMS.iter().filter(concerns).collect();
+    let points: Vec<&Claim> = CLAIMS
+        .iter()
+        .chain(progress::CLAIMS)
+        .filter(concerns)
+        .filter(|it| it.claim.contains(text))
+        .collect();
     for (number, point) in points.iter().enumerate() {
         let runs = point.queries.iter().zip(0..).map(|(query, place)| one(sandbox, query, place));
         let (tried, complaints): (Vec<Tried>, Vec<Vec<String>>) =
@@ -440,7 +448,7 @@ async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<S
     };
     let observed = run::run(sandbox, setup, "lock", servers).await;
     let observed = observed.with_context(|| format!("the run of {query} failed"))?;
-    let compared = compare(&Trace::of(setup), &observed);
+    let compared = compare(&crate::compare::model(setup), &observed);
     Ok((Tried { observed }, compared.complaints()))
 }
 
@@ -468,7 +476,7 @@ mod tests {
 
     #[test]
     fn every_point_is_made_of_runs_of_its_service() {
-        for point in CLAIMS {
+        for point in CLAIMS.iter().chain(progress::CLAIMS) {
             for query in point.queries {
                 let setup = read(query).expect("a link in order");
                 assert_eq!(setup.params().service, point.service, "{query}");

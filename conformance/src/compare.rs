@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use lock_simulator::conformance::{Difference, RunResult};
 use lock_simulator::show::words::{actor_name, stored_name};
-use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Trace};
+use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Setup, Trace};
 
 use crate::lengths::{Length, lengths};
 use crate::run::Observed;
@@ -41,6 +41,20 @@ impl Comparison {
     }
 }
 
+/// The model's run, as far as a real run follows it: of a scheduled job, the first period.
+pub fn model(setup: Setup) -> Trace {
+    let mut trace = Trace::of(setup);
+    let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
+    if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
+        trace.events.truncate(index);
+        trace.end = trace.events.last().map_or(trace.end, |event| event.at);
+        let end =
+            RunEnd { at: trace.end, guarantee: setup.params().guarantee(), ..RunEnd::default() };
+        trace.outcome = Outcome::of_events(&trace.events, end);
+    }
+    trace
+}
+
 /// Compares a real run with the model's.
 pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
     let real = &observed.trace;
@@ -60,6 +74,7 @@ pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
         ("late writes refused", both(|outcome| outcome.late_rejected.to_string())),
         ("later values overwritten", both(|outcome| outcome.overwritten.to_string())),
         ("lost updates", both(|outcome| outcome.lost_updates.to_string())),
+        ("duplicates", both(|outcome| outcome.duplicates.to_string())),
         ("conflicts", both(|outcome| outcome.conflicts.to_string())),
         ("two promises at once", both(|outcome| yes_or_no(!outcome.lease_overlap.is_zero()))),
         ("two beliefs at once", both(|outcome| yes_or_no(!outcome.belief_overlap.is_zero()))),
@@ -111,7 +126,7 @@ fn endings(trace: &Trace) -> String {
     let words = ended.map(|(client, why)| match why {
         Ended::Released => format!("{client} gave it back"),
         Ended::Forgotten => format!("{client}’s was forgotten"),
-        Ended::Expired | Ended::Deleted { .. } => format!("{client} lost it"),
+        Ended::Expired | Ended::Revoked | Ended::Deleted { .. } => format!("{client} lost it"),
     });
     list(words.collect())
 }
@@ -134,6 +149,8 @@ fn faults(trace: &Trace) -> String {
             let what = match event.kind {
                 EventKind::Paused { .. } => "paused",
                 EventKind::Crashed => "crashed",
+                EventKind::Hung => "hung",
+                EventKind::OutageBegan => "answered nobody",
                 EventKind::CutOff { .. } => "was cut off",
                 EventKind::Jumped { .. } => "jumped",
                 EventKind::ServerDown { .. } => "went down",

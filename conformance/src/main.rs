@@ -32,7 +32,6 @@ use clap::{Parser, Subcommand};
 use lock_simulator::conformance::{Results, Tally};
 use lock_simulator::link::Query;
 use lock_simulator::show::words;
-use lock_simulator::sim::Trace;
 
 use run::Shared;
 use sandbox::Sandbox;
@@ -52,6 +51,8 @@ enum Command {
     Sample,
     /// Run the whole matrix three times, and add the results to the record.
     All,
+    /// Try only the finer points whose sentence has this text, and add the results to the record.
+    Points { text: String },
     /// Run one link of the page, and compare it with the model.
     Run {
         /// The text after the question mark.
@@ -72,6 +73,7 @@ const REPEAT: u32 = 3;
 fn main() -> ExitCode {
     let result = match Arguments::parse().command.unwrap_or(Command::Sample) {
         Command::Sample => blocking(sample()),
+        Command::Points { text } => blocking(points(&text)),
         Command::All => blocking(all()),
         Command::Run { query, repeat: None } => blocking(one(&query)),
         Command::Run { query, repeat: Some(times) } => blocking(repeat(&query, times)),
@@ -100,10 +102,23 @@ async fn sample() -> Result<()> {
 async fn all() -> Result<()> {
     let earlier = read()?.attempts();
     let results = Results { earlier, ..compare_all(&cells::all(), REPEAT).await? };
-    let text = serde_json::to_string_pretty(&results)? + "\n";
+    save(&results)
+}
+
+/// Earlier results of the same points stay on record too.
+async fn points(text: &str) -> Result<()> {
+    let mut results = read()?;
+    let tried = claims::try_all(&Sandbox::new()?, &results.versions, text).await?;
+    ensure!(!tried.is_empty(), "no point has “{text}” in its sentence");
+    results.points.extend(tried);
+    save(&results)
+}
+
+fn save(results: &Results) -> Result<()> {
+    let text = serde_json::to_string_pretty(results)? + "\n";
     fs::write(kept(), text).context("the results cannot be written")?;
     println!("Explain any difference in results.json, then run `cargo xtask codegen`.");
-    complain(&results)
+    complain(results)
 }
 
 async fn repeat(query: &str, times: u32) -> Result<()> {
@@ -130,7 +145,7 @@ async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<Results> {
         println!("{} {version}", words::service_name(service));
         versions.insert(service.word().to_owned(), version);
     }
-    let points = claims::try_all(&sandbox, &versions).await?;
+    let points = claims::try_all(&sandbox, &versions, "").await?;
     let queries: Vec<Query> = cells.iter().map(|cell| cell.query()).collect();
     let cells = matrix::run_all(&sandbox, &queries, repeat).await;
     let date = jiff::Zoned::now().date().to_string();
@@ -160,7 +175,7 @@ async fn one(query: &str) -> Result<()> {
     };
     let observed = run::run(&sandbox, setup, "lock", servers).await?;
     println!("{}", words::log_text(&observed.trace).trim_end());
-    let complaints = compare::compare(&Trace::of(setup), &observed).complaints();
+    let complaints = compare::compare(&compare::model(setup), &observed).complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));
     }
@@ -183,7 +198,7 @@ mod tests {
         let cells = cells::all();
         assert_eq!(results.cells.len(), cells.len());
         for (kept, cell) in results.cells.iter().zip(cells) {
-            let model = Trace::of(cell.query().setup());
+            let model = compare::model(cell.query().setup());
             let outcome = &model.outcome;
             assert_eq!(kept.query, cell.query().print());
             assert_eq!(

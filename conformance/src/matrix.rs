@@ -76,7 +76,7 @@ async fn one(
         false => start().await,
     };
     let observed = run::run(sandbox, setup, name, servers).await?;
-    Ok(compare(&Trace::of(setup), &observed))
+    Ok(compare(&crate::compare::model(setup), &observed))
 }
 
 /// The result of a cell without any run.

@@ -110,7 +110,8 @@ impl State {
 
     fn judge(&mut self, write: &Write) -> Result<u64, Refused> {
         match self.policy {
-            Policy::Any => {}
+            // No real run has idempotency keys.
+            Policy::Any | Policy::Idempotent => {}
             Policy::Fencing => {
                 if write.token.is_none_or(|token| token < self.highest) {
                     return Err(Refused::Token(self.highest));

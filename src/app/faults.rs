@@ -4,7 +4,7 @@ use leptos::prelude::*;
 
 use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
-use crate::link::{Kind, faults};
+use crate::link::{Kind, Value, faults};
 use crate::sim::{Duration, Fault, Node, Params, Time, limits};
 use crate::tools::editor::{
     FaultTimes, Sentence, Word, next_fault, reworded, sentence, victim_name, victims, what_happens,
@@ -211,7 +211,14 @@ fn Seconds(
     range: impl Fn() -> (Duration, Duration) + 'static,
     enter: impl Fn(Duration) + 'static,
 ) -> impl IntoView {
-    let printed = move || value.get().map(|value| value.to_string()).unwrap_or_default();
+    let printed = move || {
+        value
+            .get()
+            .map(|it| Kind::Seconds(limits::FAULT).print(Value::Length(it)))
+            .unwrap_or_default()
+    };
+    let unit =
+        move || Kind::Seconds(limits::FAULT).unit(Value::Length(value.get().unwrap_or_default()));
     let change = move |input: web_sys::HtmlInputElement| {
         let (least, most) = range();
         match Kind::Seconds(least..=most).parse_typed(&input.value()) {
@@ -232,7 +239,7 @@ fn Seconds(
             prop:value=printed
             on:change:target=move |event| change(event.target())
         />
-        " s"
+        {unit}
     }
 }
 

@@ -119,8 +119,10 @@ pub fn OwnLock(page: Page) -> impl IntoView {
                 fallback=move || view! { <span class="w"><Length page key=&schema::PAUSE label />"."</span> }
             >
                 <span class="w"><Length page key=&schema::WORK label />"."</span>
-                " My client can freeze for "
-                <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, in seconds" />"."</span>
+                <span hidden=move || !page.query.get().params.is_pause_freeze()>
+                    " My client can freeze for "
+                    <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, in seconds" />"."</span>
+                </span>
             </Show>
             " My storage "
             <span class="w">"checks " <Choice page key=&schema::STORAGE label="My storage’s check" words=checks /> "."</span>

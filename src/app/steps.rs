@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use super::page::Page;
-use crate::show::words::{Line, clock, facts, log};
+use crate::show::words::{Line, facts, instant, log, unbroken};
 use crate::show::{self, Scene};
 use crate::sim::Time;
 
@@ -48,7 +48,7 @@ fn list(page: Page, scene: &Scene) -> impl IntoView + use<> {
         view! {
             <li class=class aria-current=is_current>
                 <button data-id=format!("step-{}", line.event) value=line.at.as_micros().to_string()>
-                    <span>{format!("{}\u{a0}s", clock(line.at))}</span>
+                    <span>{unbroken(&instant(line.at))}</span>
                     {line.text}
                 </button>
             </li>

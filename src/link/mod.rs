@@ -19,7 +19,7 @@ pub use notice::Notice;
 pub use other::Chain;
 pub use quiz::{Quiz, Subject};
 pub use schema::{KEYS, Key};
-pub use value::{Kind, Value, parse_seconds, print_seconds};
+pub use value::{Kind, Value};
 
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Params, Policy, Setup};

@@ -3,7 +3,7 @@
 use super::run::Run;
 use crate::link::schema::PAUSE;
 use crate::show::words::names::MOST_IN_SECONDS;
-use crate::show::words::{clients, exact, list, receiver_name, service_name};
+use crate::show::words::{clients, exact, list, receiver_name, service_name, unbroken};
 use crate::sim::{
     ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Workload, Write,
 };
@@ -24,7 +24,7 @@ fn rounded(length: Duration, step: u64) -> String {
         // Two units are exact enough.
         let step = if length < Duration::from_secs(3_600) { 1_000 } else { 60_000 };
         let round = |it: Duration| Duration::from_millis((it.as_millis() + step / 2) / step * step);
-        return exact(length.finite().map_or(length, round)).replace(' ', "\u{a0}");
+        return unbroken(&exact(length.finite().map_or(length, round)));
     }
     if !length.is_zero() && length.as_millis() < step / 2 {
         return format!("{}\u{a0}ms", length.as_millis().max(1));

@@ -8,6 +8,7 @@ use super::run::{Interval, Run};
 use super::story::{Moment, Story};
 use super::verdict::{Verdict, verdict};
 use super::{TimeAxis, axis};
+use crate::link::schema::PAUSE;
 use crate::sim::{Duration, Params, Setup, Time};
 
 /// A run, its story and its end.
@@ -177,6 +178,7 @@ impl Scene {
 fn can_find_losses(run: &Run) -> bool {
     !run.trace.is_long()
         && !run.repeats()
+        && (PAUSE.matters)(run.setup().params())
         && run.setup().granted_lease() <= Duration::from_secs(300)
 }
 

@@ -31,7 +31,7 @@ use serde_json::json;
 
 use crate::app;
 use crate::link::Query;
-use crate::show::words::{clock, log};
+use crate::show::words::{instant, log, unbroken};
 use crate::sim::Trace;
 use render::render;
 
@@ -69,7 +69,8 @@ fn runs_of_chance() -> String {
     ];
     let runs = links.map(|link| {
         let lines = log(&Trace::of(Query::parse(link).0.setup()));
-        let steps = lines.iter().map(|line| format!("{}\u{a0}s{}", clock(line.at), line.text));
+        let steps =
+            lines.iter().map(|line| format!("{}{}", unbroken(&instant(line.at)), line.text));
         json!({ "link": link, "steps": steps.collect::<Vec<String>>() })
     });
     format!("{:#}\n", json!(runs))

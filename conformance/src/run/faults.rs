@@ -1,10 +1,13 @@
 //! Carries out the faults of a run on real processes, links and servers.
 
 use anyhow::{Result, bail};
-use lock_simulator::sim::{ClientId, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId};
+use lock_simulator::sim::{
+    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId, Start,
+};
 
 use super::{Due, Stage};
 use crate::proxy::Proxy;
+use crate::servers::Servers;
 use crate::time::{Stamp, real};
 
 impl Stage {
@@ -18,6 +21,22 @@ impl Stage {
         of.flat_map(|participant| participant.servers.iter().enumerate())
             .filter(move |&(place, _)| server.is_none_or(|server| server.index() == place))
             .map(|(_, link)| link)
+    }
+
+    /// Begins or ends an outage. Redis runs on behind cut links, so that a witness sees its keys end.
+    async fn set_down(&mut self, is_down: bool) -> Result<()> {
+        let what = if is_down { EventKind::OutageBegan } else { EventKind::OutageEnded };
+        self.note(Node::Server(ServerId::FIRST), what);
+        match &*self.servers.lock().await {
+            Servers::Etcd(etcd) => etcd.freeze_followers(is_down)?,
+            Servers::Redis(_) => self
+                .participants
+                .iter()
+                .flat_map(|it| &it.servers)
+                .for_each(if is_down { Proxy::cut } else { Proxy::restore }),
+            Servers::ZooKeeper(_) => bail!("only etcd and Redis can have an outage"),
+        }
+        Ok(())
     }
 
     /// Begins a fault.
@@ -66,6 +85,24 @@ impl Stage {
             FaultKind::Jump { server, by } => {
                 self.note(Node::Server(server), EventKind::Jumped { by });
                 self.servers.lock().await.jump(server, real(by))?;
+            }
+            FaultKind::Hang { client, length: length @ Some(_) }
+                if fault.start
+                    == (Start::After { client, anchor: Anchor::Work, offset: Duration::ZERO }) =>
+            {
+                if let Some(participant) = self.participant(client) {
+                    participant.hangs = true;
+                }
+                self.note(Node::Client(client), EventKind::Hung);
+                lasts = length;
+            }
+            FaultKind::Hang { .. } => bail!("a hang has to begin at `work`, and needs a length"),
+            FaultKind::Stop { .. } | FaultKind::Revoke { .. } => {
+                bail!("no client can be shut down, and no lock taken away")
+            }
+            FaultKind::Outage { length } => {
+                self.set_down(true).await?;
+                lasts = Some(length);
             }
             FaultKind::SetClock { .. } => bail!("only the clocks of servers can be set"),
             FaultKind::Split { .. } => bail!("a server that was replaced cannot live on"),
@@ -122,7 +159,17 @@ impl Stage {
                 self.servers.lock().await.restart(server).await?;
                 self.note(Node::Server(server), EventKind::ServerUp);
             }
+            FaultKind::Hang { client, .. } => {
+                self.note(Node::Client(client), EventKind::Recovered);
+                if let Some(participant) = self.participant(client) {
+                    participant.hangs = false;
+                    participant.process.give_leave().await;
+                }
+            }
+            FaultKind::Outage { .. } => self.set_down(false).await?,
             FaultKind::Crash { .. }
+            | FaultKind::Stop { .. }
+            | FaultKind::Revoke { .. }
             | FaultKind::Delay { .. }
             | FaultKind::Jump { .. }
             | FaultKind::SetClock { .. }
@@ -139,11 +186,15 @@ fn is_about_servers(kind: &FaultKind) -> bool {
         FaultKind::Jump { .. }
         | FaultKind::ServerCrash { .. }
         | FaultKind::Failover
-        | FaultKind::Split { .. } => true,
+        | FaultKind::Split { .. }
+        | FaultKind::Outage { .. } => true,
         FaultKind::Pause { .. }
         | FaultKind::SetClock { .. }
         | FaultKind::Crash { .. }
         | FaultKind::Delay { .. }
-        | FaultKind::Partition { .. } => false,
+        | FaultKind::Partition { .. }
+        | FaultKind::Hang { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. } => false,
     }
 }

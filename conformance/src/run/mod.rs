@@ -5,6 +5,7 @@
 mod faults;
 mod process;
 mod record;
+mod scope;
 mod stalls;
 mod truth;
 mod witnesses;
@@ -14,8 +15,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use lock_simulator::sim::{
-    self, Anchor, ClientId, ClockSetting, EventKind, Fault, Node, Params, Protocol, RenewMode,
-    Setup, Start, Time, TokenSource, Trace,
+    self, Anchor, ClientId, EventKind, Fault, Node, Protocol, Setup, Start, Time, Trace,
 };
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -119,6 +119,8 @@ struct Participant {
     /// Whether the process has ended.
     ended: bool,
     crashed: bool,
+    /// Whether its work is kept waiting. Its renewals run on another thread.
+    hangs: bool,
 }
 
 /// All that takes part in a run.
@@ -138,7 +140,7 @@ struct Stage {
 impl Stage {
     async fn set(sandbox: &Sandbox, servers: &Shared, setup: Setup, lock: &str) -> Result<Stage> {
         let params = setup.params();
-        if let Some(what) = left_out(params) {
+        if let Some(what) = scope::left_out(setup) {
             bail!("{what} cannot be run on real servers");
         }
         let service = Service::of(params.service).context("nobody can run this service")?;
@@ -186,6 +188,7 @@ impl Stage {
                 delay,
                 ended,
                 crashed,
+                hangs: false,
             });
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
@@ -235,7 +238,7 @@ impl Stage {
         let start = self.start();
         self.record.start = start;
         for participant in &self.participants {
-            let asks = self.setup.params().starts.of(participant.client).since(Time::ZERO);
+            let asks = self.setup.params().start_of(participant.client).since(Time::ZERO);
             self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
         }
         for fault in self.setup.faults() {
@@ -334,6 +337,7 @@ impl Stage {
                 }
                 if what.waits_for_leave()
                     && let Some(participant) = self.participant(client)
+                    && !participant.hangs
                 {
                     if what == ClientEventKind::AboutToWrite {
                         participant.storage.delay_next(std::mem::take(&mut participant.delay));
@@ -402,25 +406,6 @@ impl Stage {
         }
         let granted = self.record.grant(ClientId::A).map(|grant| grant.lease);
         Observed { trace: self.record.trace(self.setup), tokens, granted, stalls: 0 }
-    }
-}
-
-/// A setting that no real run can have, if the setup has one.
-fn left_out(params: &Params) -> Option<&'static str> {
-    if params.token != TokenSource::None {
-        Some("token=incr")
-    } else if params.extend != RenewMode::Safe {
-        Some("a careless extend")
-    } else if params.renewal() == sim::Renewal::Work && params.work >= params.lease / 3 {
-        Some("renewals that stop at the write")
-    } else if params.retry_job {
-        Some("again=on")
-    } else if params.clock != ClockSetting::Step {
-        Some("clock=slew")
-    } else if params.jitter != sim::Duration::ZERO {
-        Some("jitter")
-    } else {
-        None
     }
 }
 

@@ -1,8 +1,8 @@
 //! What was seen of a run, put into the words of the model, so that the same judge can judge it.
 
 use lock_simulator::sim::{
-    ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Protocol, Refusal, RunEnd,
-    ServerId, Setup, Time, Token, Trace, Version, Write,
+    ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Period, Protocol, Refusal,
+    RunEnd, ServerId, Setup, Time, Token, Trace, Version, Workload, Write,
 };
 
 use super::truth::{self, Known, Rule, Sight};
@@ -29,7 +29,7 @@ impl Record {
     pub fn trace(&self, setup: Setup) -> Trace {
         let mut events = self.clients(&setup);
         events.extend(self.ends_of_promises());
-        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival)));
+        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival, &setup)));
         events.extend(self.done.iter().map(|&(at, actor, kind)| self.event(at, actor, kind)));
         events.extend(self.service(&setup));
         events.sort_by_key(|event| (event.at, event.actor));
@@ -148,10 +148,11 @@ impl Record {
         ends
     }
 
-    fn arrival(&self, arrival: &Arrival) -> Event {
+    fn arrival(&self, arrival: &Arrival, setup: &Setup) -> Event {
         let Arrival { at, write, client, fate } = arrival;
         let write = Write {
             client: *client,
+            period: (setup.params().workload == Workload::Cron).then_some(Period::FIRST),
             token: write.token.map(Token::from),
             value: Some(LockValue::new(0, *client)),
             base: Version::from(write.base),

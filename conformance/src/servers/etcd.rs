@@ -76,6 +76,13 @@ impl Etcd {
         self.members[self.leader].program.kill()
     }
 
+    /// Stops all members but the leader, which then has no quorum, or lets them go on.
+    pub fn freeze_followers(&self, is_frozen: bool) -> Result<()> {
+        let mut followers =
+            self.members.iter().enumerate().filter(|(place, _)| *place != self.leader);
+        followers.try_for_each(|(_, member)| member.program.freeze(is_frozen))
+    }
+
     pub fn clock(&mut self) -> Option<&mut Clock> {
         self.clock.as_mut()
     }

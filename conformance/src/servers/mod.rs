@@ -60,8 +60,9 @@ impl Needs {
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
         let clock = any(|fault| matches!(fault.kind, FaultKind::Jump { .. }));
         let restarts = any(|fault| matches!(fault.kind, FaultKind::ServerCrash { .. }));
+        let has_outage = any(|fault| matches!(fault.kind, FaultKind::Outage { .. }));
         let servers = match params.service {
-            ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over => 3,
+            ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over || has_outage => 3,
             ServiceKind::Redis if fails_over => 2,
             ServiceKind::Etcd
             | ServiceKind::ZooKeeper
@@ -74,7 +75,7 @@ impl Needs {
         let lag = (params.scenario != Scenario::Failover).then(|| crate::time::real(params.lag));
         // Each run has a lock with another name, so several runs can share servers to which nothing
         // happens.
-        let alone = fails_over || clock || restarts;
+        let alone = fails_over || clock || restarts || has_outage;
         Needs { service: params.service, servers, tick, lag, clock, alone }
     }
 

@@ -57,6 +57,12 @@ impl Program {
         kill_process(self.pid, Signal::KILL).context("a server was gone already")
     }
 
+    /// Stops the process, or lets it go on.
+    pub fn freeze(&self, is_frozen: bool) -> Result<()> {
+        kill_process(self.pid, if is_frozen { Signal::STOP } else { Signal::CONT })
+            .context("a server was gone already")
+    }
+
     /// Waits until a process that was killed is gone, and its port free.
     pub async fn gone(&mut self) -> Result<()> {
         self.child.wait().await.map(drop).context("a server does not end")

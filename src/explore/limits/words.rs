@@ -2,7 +2,7 @@
 
 use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report};
 use crate::show::phrases::seconds;
-use crate::show::words::exact;
+use crate::show::words::{exact, unbroken};
 use crate::sim::{Duration, Params, Workload};
 
 /// What all limits assume.
@@ -27,7 +27,7 @@ impl LeaseOffer {
     /// The words on its button.
     pub fn says(self) -> String {
         let verb = if self.turns_renewal_on { "Renew" } else { "Use" };
-        format!("{verb} a lease of {}", unbroken(self.lease))
+        format!("{verb} a lease of {}", in_units(self.lease))
     }
 }
 
@@ -44,8 +44,8 @@ fn tenths(length: Duration) -> Duration {
     Duration::from_millis(length.as_millis() / 100 * 100)
 }
 
-fn unbroken(length: Duration) -> String {
-    exact(length).replace(' ', "\u{a0}")
+fn in_units(length: Duration) -> String {
+    unbroken(&exact(length))
 }
 
 impl Report {
@@ -55,7 +55,7 @@ impl Report {
 
     /// The main answer, and what follows from it.
     pub fn summary(&self) -> (String, String) {
-        let freeze = format!("A freeze of {}", unbroken(self.freeze));
+        let freeze = format!("A freeze of {}", in_units(self.freeze));
         let sends = self.is_scheduled();
         let title = match self.own.loss {
             Loss::WithoutFault(_) if sends => {
@@ -106,9 +106,9 @@ impl Report {
         let rounded_down = |length: Duration| {
             let tenths = tenths(length);
             // Rounding must not make it look too short for the reader's freeze.
-            unbroken(if survives { tenths.max(self.freeze) } else { tenths })
+            in_units(if survives { tenths.max(self.freeze) } else { tenths })
         };
-        let rounded_up = |length: Duration| unbroken(length.round_up(Duration::from_millis(100)));
+        let rounded_up = |length: Duration| in_units(length.round_up(Duration::from_millis(100)));
         let loss = match limits.loss {
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) | Loss::ByFault(_) => "Yes",
             Loss::RuledOut => "No",
@@ -123,7 +123,7 @@ impl Report {
             },
             Row {
                 question: "Longest outage that a holder survives",
-                answer: answer(limits.outage, "any", |length| unbroken(tenths(length))),
+                answer: answer(limits.outage, "any", |length| in_units(tenths(length))),
                 is_bad: limits.outage.length == Err(NoLimit::Impossible),
                 witness: Some(limits.outage.witness),
             },

@@ -248,10 +248,11 @@ fn inks(class: OutcomeClass) -> (Ink, Ink) {
 /// Round values of an axis, at most so many.
 fn ticks(range: &Range, most: f64) -> Vec<Duration> {
     let whole = range.last().saturating_sub(range.first).as_micros() as f64;
-    let tens = (0..).map(|power| 10_u64.pow(power));
-    let steps = tens.flat_map(|ten| [ten, ten * 2, ten * 5]);
-    let step =
-        steps.take(30).find(|&step| whole / step as f64 <= most.max(1.0)).unwrap_or(u64::MAX);
+    let tens = (0..8).map(|power| 10_u64.pow(power));
+    let mut steps = tens
+        .flat_map(|ten| [ten, ten * 2, ten * 5])
+        .chain([1, 2, 5, 10, 30, 60, 120, 360, 720, 1_440].map(|minutes| minutes * 60_000_000));
+    let step = steps.find(|&step| whole / step as f64 <= most.max(1.0)).unwrap_or(u64::MAX);
     let first = range.first.as_micros().div_ceil(step);
     (first..)
         .map(|place| Duration::from_micros(place.saturating_mul(step)))

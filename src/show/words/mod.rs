@@ -16,6 +16,6 @@ pub use log::{Line, log, log_text};
 pub use names::{
     actor_name, capital, class_meaning, class_name, clients, clock, exact, instant, list,
     policy_name, program_name, receiver_name, renewal_meaning, scenario_name, service_name,
-    stored_name, why_unavailable, workload_name,
+    stored_name, unbroken, why_unavailable, workload_name,
 };
 pub(crate) use names::{grouped, rounded, server_name};

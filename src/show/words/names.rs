@@ -184,6 +184,11 @@ pub fn exact(length: Duration) -> String {
     parts.into_iter().filter(|part| !part.starts_with("0 ")).collect::<Vec<_>>().join(" ")
 }
 
+/// The same words with no-break spaces, so that numbers stay with their units.
+pub fn unbroken(words: &str) -> String {
+    words.replace(' ', "\u{a0}")
+}
+
 /// Longer lengths are given in minutes and hours.
 pub const MOST_IN_SECONDS: Duration = Duration::from_secs(300);
 

@@ -1,7 +1,7 @@
 //! Tests of `src/diagnosis.rs`.
 
 use lock_simulator::diagnosis::{Harm, diagnose, suspects, without};
-use lock_simulator::sim::{EventKind, Outcome, OutcomeClass, ServiceKind, Trace};
+use lock_simulator::sim::{EventKind, Outcome, OutcomeClass, ServiceKind, Trace, Workload};
 
 use crate::support::{any_setups, link, linked, sample};
 
@@ -15,10 +15,17 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
     for Trace { setup, events, outcome, .. } in sample(any_setups()).take(1_000).map(Trace::of) {
         let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
         let died = |client| {
-            events.iter().any(|it| it.client() == Some(client) && it.kind == EventKind::Crashed)
+            events.iter().any(|it| {
+                it.client() == Some(client)
+                    && matches!(it.kind, EventKind::Crashed | EventKind::Stopped { .. })
+            })
         };
-        if setup.clients().any(|client| !got(client) && !died(client)) || outcome.accepted == 0 {
-            assert!(outcome.class() <= OutcomeClass::Stuck, "{}", link(&setup));
+        // A standby, and a client that skips a job, need no turn.
+        if setup.params().workload == Workload::Update
+            && setup.clients().any(|client| !got(client) && !died(client))
+            || outcome.accepted == 0
+        {
+            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", link(&setup));
         }
     }
 }
@@ -31,10 +38,14 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
         for finding in &diagnosis.findings {
             assert!(!stays(finding.harm, &finding.causes), "{link}");
             assert!(!stays(finding.harm, &diagnosis.causes()), "{link}");
-            assert!(finding.harm == Harm::NoProgress || !finding.victims.is_empty(), "{link}");
+            assert!(
+                matches!(finding.harm, Harm::NoProgress | Harm::MissedJob)
+                    || !finding.victims.is_empty(),
+                "{link}"
+            );
         }
         let Some(worst) = diagnosis.findings.first() else {
-            assert!(diagnosis.class >= OutcomeClass::Protected, "{link}");
+            assert!(diagnosis.class >= OutcomeClass::Incomplete, "{link}");
             continue;
         };
         for index in 0..worst.causes.len() {

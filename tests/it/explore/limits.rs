@@ -3,7 +3,8 @@
 use lock_simulator::explore::limits::{Loss, NoLimit, Report};
 use lock_simulator::explore::search::{Bounds, Search};
 use lock_simulator::sim::{
-    Duration, Ended, EventKind, Fault, FaultKind, Params, Setup, Start, Starts, Time, Trace,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params, Setup,
+    Skip, Start, Starts, Time, Trace, Workload,
 };
 use proptest::prelude::any;
 
@@ -16,7 +17,7 @@ fn report(link: &str) -> Report {
 }
 
 /// The answers for the reader's lease.
-fn answers(link: &str) -> [String; 3] {
+fn answers(link: &str) -> [String; 4] {
     let report = report(link);
     report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
 }
@@ -32,9 +33,17 @@ fn locks() -> impl Iterator<Item = Setup> {
 }
 
 fn costs_the_lock(trace: &Trace) -> bool {
-    trace.events.iter().any(|event| match event.kind {
+    // The limits are about one turn with the lock, up to the end of its work.
+    let is_done = |it: &&Event| {
+        it.client() == Some(A)
+            && (matches!(it.kind, EventKind::Lingers { .. }) || it.attempt > Some(Attempt::FIRST))
+    };
+    trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
-        EventKind::GaveUp { .. } | EventKind::LearnedLoss { .. } | EventKind::Refused { .. } => {
+        EventKind::GaveUp { .. }
+        | EventKind::LearnedLoss { .. }
+        | EventKind::Refused { .. }
+        | EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
             event.client() == Some(A)
         }
         _ => false,
@@ -49,7 +58,8 @@ fn with_fault(
 ) -> impl Iterator<Item = (Time, Trace)> {
     let lock = Params { lease, clients: 2, ..setup.as_custom() };
     let message = lock.latency + lock.jitter;
-    let busy = setup.job(A).work + message * 6;
+    let term = if lock.workload == Workload::Leader { lock.finite_lease() } else { Duration::ZERO };
+    let busy = setup.job(A).work + term + message * 6;
     sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(25).map(
         move |(seed, offset, into)| {
             let at = Time::from_micros(into + 1) + millis(offset);
@@ -74,7 +84,7 @@ fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
 
 #[test]
 fn a_freeze_can_begin_just_before_a_renewal() {
-    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "10.6 s", "Yes"]);
+    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "6.4 s", "10.6 s", "Yes"]);
     assert_eq!(answers("service=redis&work=40&lease=30&renew=on")[0], "20 s");
 }
 
@@ -85,16 +95,16 @@ fn only_a_check_that_rules_a_loss_out_gets_a_no() {
         "scenario=crash",
         "service=redis&token=incr&storage=fencing&mark=on",
     ] {
-        assert_eq!(answers(link)[2], "Yes", "{link}");
+        assert_eq!(answers(link)[3], "Yes", "{link}");
     }
-    assert_eq!(answers("service=redlock&storage=value")[2], "No");
+    assert_eq!(answers("service=redlock&storage=value")[3], "No");
 }
 
 #[test]
 fn where_no_lease_fits_renewal_is_offered() {
-    let report = report("service=redis&scenario=overrun&lease=60&pause=300&storage=conditional");
+    let report = report("service=redis&scenario=overrun&lease=60&pause=48h&storage=conditional");
     assert_eq!(report.lease.length, Err(NoLimit::Impossible));
-    assert!(report.summary().1.contains("No lease of up to 120\u{a0}s fits. If you renew it"));
+    assert!(report.summary().1.contains("No lease of up to 48\u{a0}h fits. If you renew it"));
 }
 
 #[test]
@@ -138,9 +148,14 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
             }
             false => assert!(lease.length.ok().is_none_or(|it| it > own.lease), "{link}"),
         }
-        assert!(own.loss.witness().is_none_or(|it| run(it).outcome.lost_updates > 0), "{link}");
         assert!(
+            own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),
+            "{link}"
+        );
+        assert!(
+            // A second e-mail needs no lost lock: a late timer is enough.
             !(own.survives(freeze)
+                && setup.params().workload != Workload::Cron
                 && matches!(own.loss, Loss::ByOwnFreeze(_) | Loss::WithoutFault(_))),
             "{link}"
         );
@@ -200,4 +215,37 @@ fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
     let partition = report("storage=fencing&work=20&scenario=partition&pause=3");
     assert!(partition.is_worse_for_run && !report("").is_worse_for_run);
     assert_eq!(partition.summary().0, "If nothing fails, you keep the lock.");
+}
+
+#[test]
+fn no_outage_within_its_limit_costs_a_holder_the_lock() {
+    for setup in locks() {
+        let length = match Report::of(&setup).own.outage.length {
+            Ok(length) => length,
+            Err(NoLimit::Unbounded) => seconds(100),
+            Err(NoLimit::Impossible | NoLimit::Unknown) => continue,
+        };
+        for (at, mut trace) in
+            with_fault(&setup, setup.params().lease, FaultKind::Outage { length })
+        {
+            let own = |is: fn(EventKind) -> bool| {
+                trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
+            };
+            let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
+                .is_some_and(|got| trace.events[got].at < at);
+            trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
+            assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.setup));
+        }
+    }
+}
+
+#[test]
+fn a_leader_survives_a_longer_outage_at_the_price_of_a_slower_takeover() {
+    assert_eq!(answers("workload=leader&lease=15&deadline=10")[1..3], ["9.5 s", "15.6 s"]);
+    assert_eq!(answers("workload=leader&lease=30&deadline=20")[1..3], ["19.5 s", "30.6 s"]);
+}
+
+#[test]
+fn a_lock_without_expiry_survives_any_freeze_and_no_crash() {
+    assert_eq!(answers("service=redis&lease=none")[..3], ["any", "any", "endless"]);
 }

@@ -313,7 +313,7 @@ fn bounds_name_only_the_faults_that_the_service_can_have() {
     assert!(!etcd.contains("clock"), "{etcd}");
     let redis = told("service=redis", "late:1:jump");
     assert!(redis.contains("A clock jumps by 2.5 or 6 seconds."), "{redis}");
-    assert!(redis.contains("Each begins at any step of the first 600 seconds. A"), "{redis}");
+    assert!(redis.contains("Each begins at any step of the first 48 h. A"), "{redis}");
     for text in ["late:1:jump", "late:1:none"] {
         assert_eq!(
             told("scenario=normal", text),
@@ -324,7 +324,7 @@ fn bounds_name_only_the_faults_that_the_service_can_have() {
 
 #[test]
 fn bounds_say_when_faults_begin_except_for_a_late_write() {
-    let anywhere = "begins at any step of the first 600 seconds";
+    let anywhere = "begins at any step of the first 48 h";
     let at_write = ", and at a client also between its first decision to write and the write.";
     for (kinds, sentence) in [
         ("pause.cut", format!(" Each {anywhere}{at_write}")),

@@ -2,7 +2,7 @@
 
 use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{any_setups, link, linked, sample, search_bases};
-use lock_simulator::explore::search::{Bounds, Kinds, Search, Violation, base};
+use lock_simulator::explore::search::{Bounds, Kinds, Search, SearchAnswer, Violation, base};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{EventKind, Outcome, Params, Setup, Trace};
 
@@ -150,4 +150,23 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
             );
         }
     }
+}
+
+#[test]
+fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
+    for link in [
+        "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
+        "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
+        "workload=leader&lease=2&work=1&deadline=1&latency=0",
+    ] {
+        assert_agree(link, Kinds::ALL, 1);
+    }
+}
+
+#[test]
+fn a_search_that_has_spent_its_budget_does_not_say_no() {
+    let search = || Search::new(&linked("storage=conditional").setup, Bounds::default());
+    assert_eq!(search().finish().answer(), SearchAnswer::No);
+    let found = search().with_budget(1_000).finish();
+    assert_eq!((found.answer(), found.states), (SearchAnswer::Incomplete, 1_000));
 }

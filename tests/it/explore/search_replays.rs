@@ -53,6 +53,10 @@ fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), Tes
             FaultKind::ServerCrash { down, .. } => {
                 (SearchedFault::Restart, down.is_some_and(|down| scope.downs().contains(&down)))
             }
+FaultKind::Outage { length } => (SearchedFault::Outage, *length <= scope.longest()),
+FaultKind::Hang { length, .. } => (SearchedFault::Hang, *length <= Some(scope.longest())),
+FaultKind::Stop { .. } => (SearchedFault::Stop, true),
+FaultKind::Revoke { .. } => (SearchedFault::Revoke, true),
             FaultKind::Failover => (SearchedFault::Failover, true),
             FaultKind::SetClock { to, by, .. } => {
                 (SearchedFault::Back, *to == Direction::Back && scope.jumps().contains(by))

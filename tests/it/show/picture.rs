@@ -1,6 +1,6 @@
 //! Picture and story over random runs.
 
-use crate::support::{custom_setups, setups};
+use crate::support::{custom_setups, long_setups, sample, setups, workload_setups};
 use lock_simulator::link::Query;
 use lock_simulator::show::{
     self, Action, Form, Picture, Run, Scene, Shape, Story, Text, View, next, verdict,
@@ -80,7 +80,7 @@ fn flaw(picture: &Picture, is_at_rest: bool) -> Option<String> {
 }
 
 fn any_setups() -> impl Strategy<Value = Setup> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
+    prop_oneof![setups(), custom_setups(ServiceKind::ALL), workload_setups()]
 }
 
 fn told_well(run: &Run, story: &Story) -> Result<(), String> {
@@ -93,7 +93,7 @@ fn told_well(run: &Run, story: &Story) -> Result<(), String> {
     }
     // The judge counts lost updates. The picture finds the blocks that break by itself.
     let verdict = verdict(run);
-    if verdict.is_bad == run.losers().is_empty() {
+    if (run.trace.outcome.lost_updates > 0) == run.losers().is_empty() {
         return Err(format!("{verdict:?}"));
     }
     Ok(())
@@ -184,7 +184,7 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
 }
 
 #[test]
-fn a_button_that_promises_to_save_data_keeps_its_word() {
+fn a_button_that_promises_a_remedy_keeps_its_word() {
     let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
     let mut runner = TestRunner::new_with_rng(Config::default(), random);
     let strategy = any_setups();
@@ -193,9 +193,31 @@ fn a_button_that_promises_to_save_data_keeps_its_word() {
         let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
         if let Action::Remedy(params) = next(&run).action {
             let cured = Run::of(Setup::new(params).expect("it can be run"));
-            assert!(!run.losers().is_empty() && cured.losers().is_empty(), "{params:?}");
+            let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
+            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(run.setup()));
+            assert!(
+                after.class() > before.class() || after.missed < before.missed,
+                "{}",
+                link(run.setup())
+            );
             saved += 1;
         }
     }
     assert!(saved > 100, "{saved}");
+}
+
+#[test]
+fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
+    for setup in sample(long_setups()).take(60) {
+        let (run, link) = (Run::of(setup), link(&setup));
+        let story = Story::new(&run);
+        assert_eq!(
+            told_well(&run, &story).and_then(|()| looks_well(&run, &story)),
+            Ok(()),
+            "{link}"
+        );
+        let shapes = show::draw(&run, &View::still(1_080.0, Form::Wide)).shapes.len();
+        let lines = show::words::log(&run.trace).len();
+        assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {link}");
+    }
 }

@@ -2,9 +2,9 @@
 
 use lock_simulator::link::schema::WORK;
 use lock_simulator::show::{Run, Scene, export, next, phrases, words};
-use lock_simulator::sim::{Event, EventKind, Outcome, OutcomeClass, SpanKind, Trace};
+use lock_simulator::sim::{Ending, Event, EventKind, Outcome, OutcomeClass, SpanKind, Trace};
 
-use crate::support::{any_setups, link, linked, overlap, said, sample, spans_of};
+use crate::support::{any_setups, has, link, linked, overlap, said, sample, spans_of};
 
 #[test]
 fn the_verdict_says_what_went_wrong_and_why() {
@@ -264,6 +264,21 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("by luck", outcome.late_accepted > 0 && !outcome.is_guarded);
         claim("protects the data", outcome.is_guarded);
         claim("wrote late", outcome.late_accepted > 0);
+        claim("e-mail is sent", outcome.duplicates > 0);
+        claim("arrives once", outcome.duplicates + outcome.missed == 0 && outcome.accepted > 1);
+        claim("did not run", outcome.missed > 0);
+        claim("gave up", outcome.stepdowns > 0);
+        claim("never runs again", outcome.ending == Ending::Deadlock);
+        claim("No leader works", outcome.ending == Ending::Deadlock);
+        claim("was down", has(&trace, |kind| kind == EventKind::OutageBegan));
+        claim("keeps leading", outcome.waits.len() == 1);
+        claim("never expires", setup.params().lease.finite().is_none());
+        assert_eq!(
+            said.contains("cut short"),
+            outcome.ending == Ending::CutShort,
+            "{}",
+            link(&setup)
+        );
         claim("refused", outcome.rejected > 0);
         claim("took turns", outcome.accepted == u32::from(setup.params().clients));
         claim("is safe", outcome.lost_updates == 0);
@@ -276,6 +291,11 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
             };
             let saved = did(|kind| kind == EventKind::WriteAnswered { accepted: true });
             claim(&format!("{client} froze"), did(|kind| matches!(kind, EventKind::Paused { .. })));
+            claim(&format!("{client}’s work hung"), did(|kind| kind == EventKind::Hung));
+            claim(
+                &format!("{client} was shut down"),
+                did(|kind| matches!(kind, EventKind::Stopped { .. })),
+            );
             claim(&format!("{client} crashed"), did(|kind| kind == EventKind::Crashed));
             claim(
                 &format!("{client} saw that its lease was over"),
@@ -300,7 +320,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
                 json["verdict"],
                 serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
             );
-            assert_eq!(page.is_bad, class == OutcomeClass::Corrupted);
+            assert_eq!(page.is_bad, class.is_harmful());
         }
     }
 }

@@ -10,6 +10,7 @@ mod holders;
 mod messages;
 mod outcomes;
 mod partitions;
+mod production;
 mod promises;
 mod properties;
 mod redlock;

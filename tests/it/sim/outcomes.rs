@@ -22,10 +22,15 @@ fn expected(
     storage: Policy,
 ) -> (Option<ClientId>, OutcomeClass) {
     use Scenario::{
-        CheckPause, ClockJump, Crash, Custom, Delay, Failover, Normal, Overrun, Partition, Pause,
+        CheckPause, ClockJump, Crash, Custom, Delay, Failover, Normal, Overrun, Partition, Pause, Stop, Late, Hang, Outage, Revoke,
     };
     match (scenario, storage) {
-        (Normal | Crash | Custom, _) => (Some(B), OutcomeClass::Safe),
+        (Normal | Crash | Custom | Stop | Late, _) => (Some(B), OutcomeClass::Safe),
+// Their libraries renew for work that hangs.
+(Hang, _) if with_tokens().contains(&service) => (None, OutcomeClass::Stuck),
+// B's library takes its session for lost. Only Chubby's waits for long enough.
+(Outage, _) if matches!(service, ServiceKind::Etcd | ServiceKind::ZooKeeper) => (Some(A), OutcomeClass::Stuck),
+(Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
         // Their libraries renew the lease while A works, so B waits.
         (Overrun, _) if with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),
         (Pause | CheckPause | Overrun | Delay | Partition, Policy::Any) => {
@@ -37,9 +42,9 @@ fn expected(
         }
         // Two clients rely on the lock at once. With conditional writes, the first to write wins.
         // With lock values, B wins, because it is the last to leave its value.
-        (ClockJump | Failover, Policy::Conditional) => (Some(A), OutcomeClass::Protected),
-        (ClockJump | Failover, Policy::Value) => (Some(B), OutcomeClass::Protected),
-        (ClockJump | Failover, _) => (Some(B), OutcomeClass::Corrupted),
+        (ClockJump | Failover | Revoke, Policy::Conditional) => (Some(A), OutcomeClass::Protected),
+        (ClockJump | Failover | Revoke, Policy::Value) => (Some(B), OutcomeClass::Protected),
+        (ClockJump | Failover | Revoke, _) => (Some(B), OutcomeClass::Corrupted),
     }
 }
 
@@ -59,7 +64,7 @@ fn every_service_scenario_and_policy_ends_as_the_table_says() {
             runs += 1;
         }
     }
-    assert_eq!(runs, 5 * 3 * 10, "every service has three policies");
+    assert_eq!(runs, 5 * 3 * 15, "every service has three policies");
 }
 
 #[test]
@@ -69,7 +74,7 @@ fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
             let outcome = run(Params { scenario, ..base }).outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
                 && with_values().contains(&base.service);
-            assert_eq!(!outcome.lease_overlap.is_zero(), services_fault, "{scenario:?} {base:?}");
+            assert_eq!(!outcome.lease_overlap.is_zero(), services_fault || scenario == Scenario::Revoke, "{scenario:?} {base:?}");
         }
     }
 }
@@ -273,7 +278,7 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
     };
     let accepted = |client, version| {
         let write =
-            Write { client, token: None, value: None, base: Version::default(), sent: Time::ZERO };
+            Write { client, token: None, value: None, base: Version::default(), sent: Time::ZERO, period: None };
         (Node::Storage, EventKind::WriteAccepted { write, version })
     };
     let version = Version::default().next();

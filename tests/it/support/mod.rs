@@ -12,7 +12,9 @@ use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Params, Policy, ServiceKind, Setup,
     Span, SpanKind, Time, Token, Trace, Write,
 };
-pub use random::{any_setups, custom_setups, sample, setups, small_setups};
+pub use random::{
+    any_setups, custom_setups, long_setups, sample, setups, small_setups, workload_setups,
+};
 
 /// The client that the fault of every scenario happens to.
 pub const A: ClientId = ClientId::A;

@@ -5,9 +5,9 @@
 //! running world, and the judge. A mistake in these would be in both and go unnoticed here.
 //! `schedules.rs` runs its faults from lists instead.
 
-use lock_simulator::explore::search::{Bounds, Scope};
+use lock_simulator::explore::search::{Bounds, Scope, Violation};
 use lock_simulator::sim::{
-    Attempt, ClientId, Duration, FaultKind, Judge, Outcome, Route, RunEnd, Setup, Time, World,
+    ClientId, Duration, FaultKind, Judge, Outcome, Route, Setup, Time, World,
 };
 use stateright::{Checker, HasDiscoveries, Model, Property};
 
@@ -42,7 +42,7 @@ pub struct State {
     /// The place in the run, if faults can begin or end there.
     place: Option<Place>,
     /// The clients that have come to their write.
-    at_write: Vec<(ClientId, Attempt)>,
+    at_write: Vec<(ClientId, u32)>,
     /// How many of the possible actions at this place have been taken or left out.
     taken: usize,
 }
@@ -100,9 +100,10 @@ impl Schedules {
 
     fn is_good(&self, state: &State) -> bool {
         if state.world.next_at().is_some() {
-            return !self.bounds.violation.is_in(state.judge.so_far());
+            // Only the end of a run shows that it is stuck.
+return self.bounds.violation == Violation::Stuck || !self.bounds.violation.is_in(state.judge.so_far());
         }
-        let end = RunEnd { at: state.world.now(), ..RunEnd::default() };
+        let end = state.world.end();
         let outcome: Outcome = state.judge.clone().conclude(end);
         !self.bounds.violation.is_in(&outcome)
     }
@@ -185,7 +186,7 @@ impl State {
             }
             (_, Place::Step(_)) => true,
         };
-        fits && !self.open.iter().any(is_open)
+        fits && !self.world.is_closing() && !self.open.iter().any(is_open)
     }
 
     fn begin(&mut self, kind: FaultKind, place: Place) {

@@ -6,11 +6,15 @@ use lock_simulator::link::{KEYS, Key, Kind, Query, Value};
 use lock_simulator::sim::{
     Anchor, ClientId, ClockSetting, Direction, Duration, Fault, FaultKind, FaultList, Params,
     Policy, Ppm, ReleaseMode, RenewMode, Renewal, Restart, Route, Scenario, SequencerCheck,
-    ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, limits,
+    ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, Workload, limits,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
+
+/// Hours take many steps, so only [`long_setups`] has them.
+const MINUTES: RangeInclusive<Duration> =
+    RangeInclusive::new(Duration::ZERO, Duration::from_secs(300));
 
 /// A length within a range: its ends, something near them, or anything between.
 fn lengths(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
@@ -46,8 +50,13 @@ fn up_to(most: Duration) -> impl Strategy<Value = Duration> {
     .prop_map(Duration::from_micros)
 }
 
+/// How many kinds of faults leave a lock's promises intact. An endless hang or a forced unlock does
+/// not.
+const LOCK_KINDS: u8 = 11;
+const ALL_KINDS: u8 = 17;
+
 /// A fault. It starts early and is short, so that several of them affect one run.
-fn faults() -> impl Strategy<Value = Fault> {
+fn faults(kinds: u8) -> impl Strategy<Value = Fault> {
     let client = (0..ClientId::MOST)
         .prop_map(|index| ClientId::first(index + 1).last().unwrap_or(ClientId::A));
     let server =
@@ -58,7 +67,7 @@ fn faults() -> impl Strategy<Value = Fault> {
             .prop_map(|(anchor, offset)| (Some(anchor), offset)),
     ];
     let what =
-        (0..11_u8, client, server, up_to(Duration::from_secs(20)), start, any::<[bool; 4]>());
+        (0..kinds, client, server, up_to(Duration::from_secs(20)), start, any::<[bool; 4]>());
     what.prop_map(
         |(kind, client, server, length, (anchor, offset), [flag, is_back, is_one, is_storage])| {
             let some = Some(length).filter(|_| flag);
@@ -86,16 +95,15 @@ fn faults() -> impl Strategy<Value = Fault> {
                     FaultKind::SetClock { client, to, by: length }
                 }
                 9 => FaultKind::Split { client, length: Some(length) },
+                11 | 12 => FaultKind::Outage { length },
+                13 | 14 => FaultKind::Hang { client, length: some },
+                15 => FaultKind::Stop { client },
+                16 => FaultKind::Revoke { client },
                 _ => FaultKind::Failover,
             };
             // A start that is tied to a job means the job of the client that the fault happens to,
             // as in links.
-            let whose = match kind {
-                FaultKind::Jump { .. } | FaultKind::ServerCrash { .. } | FaultKind::Failover => {
-                    ClientId::A
-                }
-                _ => client,
-            };
+            let whose = kind.client().unwrap_or(ClientId::A);
             let start = match anchor {
                 Some(anchor) => Start::After { client: whose, anchor, offset },
                 None => Start::At(Time::ZERO + offset),
@@ -107,8 +115,8 @@ fn faults() -> impl Strategy<Value = Fault> {
 
 fn fault_lists() -> impl Strategy<Value = FaultList> {
     prop_oneof![
-        6 => proptest::collection::vec(faults(), 0..5),
-        1 => proptest::collection::vec(faults(), 5..=FaultList::MOST),
+        6 => proptest::collection::vec(faults(LOCK_KINDS), 0..5),
+        1 => proptest::collection::vec(faults(LOCK_KINDS), 5..=FaultList::MOST),
     ]
     .prop_map(|faults| faults.iter().collect())
 }
@@ -156,9 +164,9 @@ prop_compose! {
 prop_compose! {
     fn numbers()(
         options in options(),
-        lease in mostly(Params::default().lease, limits::LEASE),
-        pause in mostly(Params::default().pause, limits::PAUSE),
-        work in mostly(Params::default().work, limits::WORK),
+        lease in mostly(Params::default().lease, *limits::LEASE.start()..=Duration::from_secs(120)),
+        pause in mostly(Params::default().pause, MINUTES),
+        work in mostly(Params::default().work, MINUTES),
         latency in mostly(Params::default().latency, limits::LATENCY),
         jitter in mostly(Params::default().jitter, limits::LATENCY),
         tick in mostly(Params::default().tick, limits::TICK),
@@ -187,6 +195,7 @@ prop_compose! {
 /// support the check, and faults of clients or servers that do not exist are left out.
 fn settle(params: Params) -> Setup {
     let mut params = params.with_possible_faults();
+    params.resolve_conflicts();
     if !params.allows(params.storage) {
         params.storage = Policy::Any;
     }
@@ -194,12 +203,12 @@ fn settle(params: Params) -> Setup {
 }
 
 prop_compose! {
-    /// Any setup that can be built.
+    /// One update, with any scenario of its own.
     pub fn setups()(
         numbers in numbers(),
         service in choice(ServiceKind::ALL),
-        scenario in choice(Scenario::ALL),
-        storage in choice(Policy::ALL),
+        scenario in proptest::sample::select([Workload::Update.scenarios(), &[Scenario::Custom]].concat()),
+        storage in choice(Workload::Update.policies()),
         faults in fault_lists(),
     ) -> Setup {
         settle(Params { service, scenario, storage, faults, ..numbers })
@@ -212,7 +221,7 @@ prop_compose! {
     pub fn custom_setups(services: &'static [ServiceKind])(
         options in options(),
         service in choice(services),
-        storage in choice(Policy::ALL),
+        storage in choice(Workload::Update.policies()),
         faults in fault_lists(),
         clients in limits::CLIENTS,
         lease in prop_oneof![2 => Just(5_u64), 1 => 2..8_u64],
@@ -252,9 +261,13 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
         Kind::Choice(words) => choice(words).prop_map(Value::Word).boxed(),
         Kind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
         Kind::Seconds(range) => short(range, 3_000),
+        Kind::SecondsOr(range, word) => {
+            let words = if key.default() == Value::Word(word) { 12 } else { 1 };
+            prop_oneof![8 => short(range, 3_000), words => Just(Value::Word(word))].boxed()
+        }
         Kind::Millis(range) => or_default(short(range, 300)),
         Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
-        Kind::Faults => proptest::collection::vec(faults(), 0..4)
+        Kind::Faults => proptest::collection::vec(faults(ALL_KINDS), 0..4)
             .prop_map(|list| Value::Faults(list.iter().collect()))
             .boxed(),
         Kind::Starts => or_default(
@@ -277,9 +290,37 @@ pub fn small_setups() -> impl Strategy<Value = Setup> {
     })
 }
 
-/// Setups of all three kinds.
+/// Setups of all kinds but the long ones.
 pub fn any_setups() -> impl Strategy<Value = Setup> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL), small_setups()]
+    prop_oneof![setups(), custom_setups(ServiceKind::ALL), small_setups(), workload_setups()]
+}
+
+prop_compose! {
+    /// Every workload with every scenario and fault, and otherwise mostly usual values.
+    pub fn workload_setups()(
+        small in small_setups(),
+        options in proptest::collection::vec(0..4_u8, KEYS.len()),
+    ) -> Setup {
+        let mut query = Query::from(*small.params());
+        let stays = ["service", "workload", "scenario", "faults", "storage"];
+        for (key, _) in KEYS.iter().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
+            (key.set)(&mut query, key.default());
+        }
+        settle(query.params)
+    }
+}
+
+prop_compose! {
+    /// The same with lengths of up to 48 hours.
+    pub fn long_setups()(
+        setup in workload_setups(),
+        lease in lengths(limits::LEASE),
+        pause in lengths(limits::PAUSE),
+        work in mostly(Params::default().work, limits::WORK),
+        every in lengths(limits::EVERY),
+    ) -> Setup {
+        settle(Params { lease, pause, work, every, ..*setup.params() })
+    }
 }
 
 /// Endless values of a strategy, the same ones every time.

@@ -3,9 +3,9 @@
 
 use lock_simulator::explore::search::{Bounds, Kinds, Scope, SearchedFault, Violation};
 use lock_simulator::sim::{
-    Anchor, Attempt, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Fault,
-    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, Route, ServerId, ServiceKind, Setup,
-    Start, Time, World, limits,
+    Anchor, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Fault, FaultKind,
+    FaultList, GaveUp, Observer, Outcome, Params, Route, ServerId, ServiceKind, Setup, Start, Time,
+    World, limits,
 };
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
@@ -79,8 +79,11 @@ struct Record {
     times: Vec<Time>,
     begun: Vec<(usize, Time)>,
     writes: Vec<(ClientId, Time)>,
-    /// When clients sent a write in a later attempt.
+    /// When clients sent a write that was not their first.
     retries: Vec<(ClientId, Time)>,
+    senders: Vec<ClientId>,
+    /// The last time at which a fault can be added to a scheduled job.
+    closed: Option<Time>,
     /// When each client was done or dead.
     over: Vec<(ClientId, Time)>,
 }
@@ -95,6 +98,7 @@ impl Observer for Record {
         if let (
             EventKind::Finished
             | EventKind::GaveUp { why: GaveUp::SessionEnded }
+            | EventKind::Stopped { releases: false }
             | EventKind::Crashed,
             Some(client),
         ) = (event.kind, event.client())
@@ -103,9 +107,10 @@ impl Observer for Record {
         }
         match (event.kind, event.client()) {
             (EventKind::Releasing, Some(client)) => self.over.retain(|(over, _)| *over != client),
-            (EventKind::WriteSent { .. }, Some(client)) if event.attempt > Some(Attempt::FIRST) => {
+            (EventKind::WriteSent { .. }, Some(client)) if self.senders.contains(&client) => {
                 self.retries.push((client, event.at))
             }
+            (EventKind::WriteSent { .. }, Some(client)) => self.senders.push(client),
             _ => {}
         }
     }
@@ -127,6 +132,7 @@ impl All {
         let mut record = Record::default();
         let mut world = World::new(self.setup(added));
         while world.step(&mut record) {
+            record.closed = record.closed.or(world.is_closing().then_some(world.now()));
             if record.times.last() != Some(&world.now()) {
                 record.times.push(world.now());
             }
@@ -176,7 +182,10 @@ impl All {
             if added.iter().any(clashes) {
                 continue;
             }
-            let times = record.times.iter().filter(|at| **at >= from && **at <= limits::LATEST);
+            let times = record
+                .times
+                .iter()
+                .filter(|at| **at >= from && **at <= record.closed.unwrap_or(limits::LATEST));
             let starts = times.map(|at| (Start::At(*at), *at));
             let at_write = match kind {
                 FaultKind::Pause { client, .. }
@@ -275,6 +284,20 @@ impl All {
                 SearchedFault::Pause => kinds.extend(
                     clients.iter().map(|&client| FaultKind::Pause { client, length: longest }),
                 ),
+                SearchedFault::Outage => kinds.push(FaultKind::Outage { length: longest }),
+                SearchedFault::Hang => {
+                    for length in [Some(longest), None] {
+                        kinds.extend(
+                            clients.iter().map(|&client| FaultKind::Hang { client, length }),
+                        );
+                    }
+                }
+                SearchedFault::Stop => {
+                    kinds.extend(clients.iter().map(|&client| FaultKind::Stop { client }))
+                }
+                SearchedFault::Revoke => {
+                    kinds.extend(clients.iter().map(|&client| FaultKind::Revoke { client }))
+                }
                 SearchedFault::Crash => {
                     kinds.extend(clients.iter().map(|&client| FaultKind::Crash { client }));
                 }
@@ -354,6 +377,9 @@ fn closed(added: Added, begun: Time, end: Time) -> Added {
 pub fn extent(kind: FaultKind) -> Duration {
     match kind {
         FaultKind::Crash { .. }
+        | FaultKind::Stop { .. }
+        | FaultKind::Revoke { .. }
+        | FaultKind::Hang { length: None, .. }
         | FaultKind::Delay { by: None, .. }
         | FaultKind::Partition { length: None, .. }
         | FaultKind::Split { length: None, .. } => *limits::FAULT.end(),

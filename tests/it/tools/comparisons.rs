@@ -185,7 +185,7 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
             Value::Word(free.max_by_key(|word| word.len()).expect("there are several words"))
         }
         Kind::Switch => Value::Switch(taken.unwrap_or(key.default()) == Value::Switch(false)),
-        Kind::Seconds(range) | Kind::Millis(range) => Value::Length(below(range.end())),
+        Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => Value::Length(below(range.end())),
         Kind::Integer(range) => Value::Number(range.end() - step as u32),
         Kind::Starts => {
             let start = below(limits::START.end());
