@@ -1,6 +1,10 @@
 // Opens the page without a network, from what start.js and this have kept of the last visit. Pages come
 // from the network if there is one. The files of a release never change, so they come from the copy.
 const KEPT = `lock-simulator ${registration.scope}`;
+const OFFLINE = `<!doctype html><html lang="en"><title>Offline</title>
+<meta name="viewport" content="width=device-width"><meta name="color-scheme" content="light dark">
+<body style="font: 18px/1.5 system-ui; margin: 2em"><h1>You are offline</h1>
+<p>This page needs a network on its first visit. <a href="${registration.scope}">Open the simulator</a></p>`;
 
 async function answer(request) {
   const cache = await caches.open(KEPT);
@@ -10,11 +14,12 @@ async function answer(request) {
   if (kept && isOfRelease) return kept;
   try {
     const response = await fetch(request);
-    if (response.ok && isOfRelease) await cache.put(request, response.clone());
+    if (response.ok && (isOfRelease || /\.html($|\?)/.test(request.url))) await cache.put(request.url.split("?")[0], response.clone());
     return response;
   } catch (error) {
     if (kept) return kept;
-    throw error;
+    if (request.mode !== "navigate") throw error;
+    return new Response(OFFLINE, { status: 503, headers: { "Content-Type": "text/html; charset=utf-8" } });
   }
 }
 

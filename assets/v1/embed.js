@@ -27,7 +27,7 @@
     !/^(on|item|auto|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(name);
 
   // There are pictures of runs in which nothing is given but these keys.
-  const DRAWN = ["service", "scenario", "storage", "theme", "controls", "t"];
+  const DRAWN = ["service", "scenario", "storage", "theme", "controls", "t", "present", "impossible"];
 
   // A usual run is never higher, so nothing moves when its figure comes.
   const HEIGHT = 420;
@@ -182,7 +182,7 @@
     #hear = ({ source: speaker, origin, data }) => {
       if (speaker !== this.#frame.contentWindow || !ORIGINS.includes(origin)) return;
       const { type, ...detail } = Object(data);
-      const [, word] = /^lock-simulator:(height|ready|change|answer|failure)$/.exec(type) ?? [];
+      const [, word] = /^lock-simulator:(height|ready|change|answer|exercise|failure)$/.exec(type) ?? [];
       if (!word) return;
       // One that speaks says itself how it fares. Its program may take long on a slow network.
       this.#hasSpoken = true;

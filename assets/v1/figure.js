@@ -42,14 +42,15 @@ function measure() {
 
 let told = {};
 function look() {
-  const { shown, headline = null, answer } = place.querySelector("[data-shown]")?.dataset ?? {};
+  const { shown, headline = null, answer, exercise } = place.querySelector("[data-shown]")?.dataset ?? {};
   const before = told;
-  told = { shown, headline, answer, hasFailed: "failed" in root.dataset };
+  told = { shown, headline, answer, exercise, hasFailed: "failed" in root.dataset };
   measure();
   if (told.hasFailed && !before.hasFailed) tell("failure");
   if (shown === undefined) return;
   if (before.shown === undefined) tell("ready");
   if (answer && answer !== before.answer) tell("answer", JSON.parse(answer));
+  if (exercise && exercise !== before.exercise) tell("exercise", JSON.parse(exercise));
   if (shown !== before.shown || headline !== before.headline) tell("change", { query: shown, headline });
 }
 
@@ -68,10 +69,10 @@ async function still() {
 
 if (!isLeaving) {
   // What can be opened below a figure has styles of its own.
-  if (query.has("controls"))
+  if (query.has("controls") || query.has("exercise"))
     document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "../page.css" }));
   place.innerHTML = (await still().catch(() => "")) || place.innerHTML;
-  const attributeFilter = ["data-shown", "data-headline", "data-answer"];
+  const attributeFilter = ["data-shown", "data-headline", "data-answer", "data-exercise"];
   new MutationObserver(look).observe(place, { childList: true, subtree: true, attributeFilter });
   new MutationObserver(look).observe(root, { attributeFilter: ["data-failed"] });
   new ResizeObserver(measure).observe(root);

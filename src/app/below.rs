@@ -131,7 +131,8 @@ fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
         return show_beside(figures, figure, query);
     }
     let view = page.query.get_untracked().view;
-    let to = Query { view: View { theme: view.theme, ..query.view }, ..query };
+    let to =
+        Query { view: View { theme: view.theme, present: view.present, ..query.view }, ..query };
     let asks = to.view.ask.is_some();
     page.turn(Change::Step, to);
     match document().get_element_by_id("own").filter(|_| asks) {

@@ -13,7 +13,11 @@ const PAPER: f64 = 718.0;
 
 /// The picture as sharp as the screen can show it, in the colours of the page.
 #[component]
-pub fn Canvas(page: Page) -> impl IntoView {
+pub fn Canvas(
+    page: Page,
+    /// How many times as large as it is drawn the picture is shown.
+    zoom: Signal<f64>,
+) -> impl IntoView {
     let canvas = NodeRef::<leptos::html::Canvas>::new();
     let theme = theme();
     // On paper, the whole run is shown, with nothing to pull and in light colours.
@@ -29,9 +33,16 @@ pub fn Canvas(page: Page) -> impl IntoView {
             return;
         };
         let paint = |picture: &Picture, theme| {
-            paint(&canvas, (picture.width, picture.height), &picture.shapes, theme);
+            paint_zoomed(
+                &canvas,
+                (picture.width, picture.height),
+                &picture.shapes,
+                theme,
+                zoom.get(),
+            );
         };
         match is_printed.get() {
+            true if page.question().is_some() => paint(&page.sight.get().picture, Theme::Light),
             true => {
                 let width = if page.place == Place::Beside { page.width.get() } else { PAPER };
                 paint(&page.scene.get().still(width), Theme::Light);
@@ -65,11 +76,21 @@ pub fn theme() -> Signal<Theme> {
 /// Paints shapes as sharp as the screen is, on a canvas of some width and height in pixels.
 pub fn paint(
     canvas: &web_sys::HtmlCanvasElement,
-    (width, height): (f64, f64),
+    size: (f64, f64),
     shapes: &[Shape],
     theme: Theme,
 ) {
-    let ratio = window().device_pixel_ratio();
+    paint_zoomed(canvas, size, shapes, theme, 1.0);
+}
+
+fn paint_zoomed(
+    canvas: &web_sys::HtmlCanvasElement,
+    (width, height): (f64, f64),
+    shapes: &[Shape],
+    theme: Theme,
+    zoom: f64,
+) {
+    let ratio = window().device_pixel_ratio() * zoom;
     let pixels = |length: f64| (length * ratio).round().max(1.0) as u32;
     // A new size clears the canvas, and the same size does too.
     canvas.set_width(pixels(width));

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use super::page::{Change, Page};
-use super::{browser, handles};
+use super::{browser, handles, lesson};
 use crate::link::View;
 use crate::show::phrases::seconds;
-use crate::show::{Action, Answer, Beat, BeatKind, Place, Question};
+use crate::show::{Action, Answer, Beat, Place, Question};
 use crate::sim::{Params, Time};
 
 /// Where the whole page is, from a figure.
@@ -26,10 +26,7 @@ pub fn Caption(page: Page) -> impl IntoView {
     let class = move || {
         let is_bad = match &page.sight.get().moment {
             None => page.verdict().is_bad,
-            Some(moment) => {
-                let is_loss = page.scene.get().story.beats[moment.beat].kind == BeatKind::Loss;
-                is_loss && moment.message.is_none() && moment.impact > 0.0
-            }
+            Some(moment) => page.scene.get().story.tells_loss(moment),
         };
         if is_bad { "strip bad" } else { "strip" }
     };
@@ -37,20 +34,20 @@ pub fn Caption(page: Page) -> impl IntoView {
         Some(moment) => moment.caption.clone(),
         None => page.verdict().title,
     };
-    let was_right =
-        move || page.asked.get().is_some_and(|asked| asked.given == Some(asked.question.right));
-    let why = move || match is_at_rest() && question().is_none() {
-        true => {
-            [if was_right() { "You were right. " } else { "" }, &page.verdict().reason].concat()
-        }
-        false => String::new(),
+    let feedback =
+        move || page.asked.get().and_then(|asked| Some(asked.question.feedback(asked.given?)));
+    let why = move || match feedback() {
+        Some(feedback) => feedback,
+        None if is_at_rest() && question().is_none() => page.verdict().reason,
+        None => String::new(),
     };
     // One button for both, so that it keeps the focus.
     let does = move || match is_at_rest() {
+        true if lesson::is_at_end(page) => "What to remember".into(),
         true => page.scene.get().next.says.clone(),
         false => "Skip to the end".into(),
     };
-    let how = move || match is_at_rest() {
+    let how = move || match is_at_rest() && !lesson::is_at_end(page) {
         true => page.scene.get().next.how.clone(),
         false => String::new(),
     };
@@ -59,7 +56,7 @@ pub fn Caption(page: Page) -> impl IntoView {
             <PlayButton page />
             <div class="say" aria-live="polite">
                 <p class="cap">{says}</p>
-                <p class="why">{why}</p>
+                <p class="why" class:feedback=move || feedback().is_some()>{why}</p>
             </div>
             <button
                 data-id="next"
@@ -81,7 +78,11 @@ pub fn Caption(page: Page) -> impl IntoView {
 fn Answers(page: Page, question: Arc<Question>) -> impl IntoView {
     let subject = question.subject;
     let answer = move |&answer: &Answer| {
-        view! { <button data-id=answer.word(subject) on:click=move |_| page.answer(answer)>{answer.says(subject)}</button> }
+        let press = move |_| {
+            page.answer(answer);
+            browser::focus("#simulator .play");
+        };
+        view! { <button data-id=answer.word(subject) on:click=press>{answer.says(subject)}</button> }
     };
     view! { <div class="answers">{question.answers.iter().map(answer).collect_view()}</div> }
 }
@@ -119,7 +120,7 @@ pub fn Printed(page: Page) -> impl IntoView {
         browser::link()
     };
     view! {
-        <div class="printed">
+        <div class="printed" hidden=move || page.question().is_some()>
             <p hidden=move || link().is_empty()>"This run: " {link}</p>
             <ol>{beats}</ol>
         </div>
@@ -147,9 +148,12 @@ pub fn PlayButton(page: Page) -> impl IntoView {
 }
 
 /// Ends the story, or takes the next step after it.
-fn act(page: Page) {
+pub fn act(page: Page) {
     if page.player.now.get_untracked().after.is_some() {
         return page.player.show_whole_run();
+    }
+    if lesson::is_at_end(page) {
+        return lesson::show_summary(page);
     }
     let show = |to: Params| page.change(Change::Step, |params| *params = to);
     match page.scene.get_untracked().next.action {

@@ -188,7 +188,7 @@ fn End(editor: Editor, place: usize, is_end: bool) -> impl IntoView {
             return String::new();
         };
         times.with(|times| {
-            let what = what_happens(who, times.setup()).swap_remove(what);
+            let what = what_happens(who, times).into_iter().nth(what).unwrap_or_default();
             let end = if is_end { "How long" } else { "When" };
             format!("{end}: {} {what}", victim_name(who, times.setup()))
         })

@@ -2,12 +2,15 @@
 
 use leptos::prelude::*;
 
+use super::browser;
 use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
+use crate::explore::search::{Bounds, SearchedFault};
 use crate::link::{Kind, faults};
 use crate::sim::{Duration, Fault, Node, Params, Time, limits};
 use crate::tools::editor::{
-    FaultTimes, Sentence, Word, next_fault, reworded, sentence, victim_name, victims, what_happens,
+    FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victim_name, victims,
+    what_happens,
 };
 
 /// What the sentences and the picture have in common.
@@ -47,10 +50,21 @@ impl Editor {
 
 /// What goes wrong, with a control for each word of it.
 #[component]
-pub fn Faults(page: Page) -> impl IntoView {
+pub fn Faults(
+    page: Page,
+    /// Which faults an exercise allows, and how many.
+    #[prop(optional)]
+    bounds: Option<Bounds>,
+) -> impl IntoView {
+    let limited = move |times: FaultTimes| match bounds {
+        Some(Bounds { max_faults, kinds, .. }) => {
+            times.limited(max_faults.into(), |kind| kinds.contains(SearchedFault::of(kind)))
+        }
+        None => times,
+    };
     let times = Memo::new(move |before: Option<&FaultTimes>| match before {
         Some(before) if page.panel.get() != Some(Panel::Faults) => before.clone(),
-        Some(_) | None => FaultTimes::of(page.query.get().setup()),
+        Some(_) | None => limited(FaultTimes::of(page.query.get().setup())),
     });
     // Faults are shown in the whole picture.
     Effect::new(move || {
@@ -62,6 +76,11 @@ pub fn Faults(page: Page) -> impl IntoView {
     let editor = Editor { page, times, complaints };
     let count = Memo::new(move |_| times.with(|times| times.faults().count()));
     let is_full = move || times.with(|times| times.with(next_fault(times)).is_none());
+    // The button may be gone after that.
+    let add = move |_| {
+        editor.add(times.with_untracked(next_fault));
+        request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
+    };
     view! {
         <h2>"What goes wrong"</h2>
         <ul class="faults">
@@ -73,13 +92,13 @@ pub fn Faults(page: Page) -> impl IntoView {
         <ul class="complaints" role="alert" hidden=move || complaints.with(Vec::is_empty)>
             {move || complaints.get().into_iter().map(|says| view! { <li>{says}</li> }).collect_view()}
         </ul>
-        <p class="row">
-            <button class="btn" disabled=is_full on:click=move |_| editor.add(times.with_untracked(next_fault))>
+        <p class="row" hidden=move || bounds.is_some() && is_full()>
+            <button class="btn" disabled=is_full on:click=add>
                 "Add a fault"
             </button>
             <span class="small">"Or press a lane in the picture where the fault should begin. Pull the fault or its ends to change it."</span>
         </p>
-        <AsText editor />
+        {bounds.is_none().then(|| view! { <AsText editor /> })}
         <InPicture editor count />
     }
 }
@@ -90,7 +109,7 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
     let Editor { page, times, .. } = editor;
     let said = Memo::new(move |_| editor.sentence(place));
     let who = move || said.get().map(|said| said.who);
-    let all = move || times.with(|times| victims(times.setup()));
+    let all = move || times.with(victims);
     let names = move || {
         times.with(|times| {
             all().into_iter().map(|who| victim_name(who, times.setup())).collect::<Vec<String>>()
@@ -102,7 +121,7 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
         }
     };
     let happens = move || match who() {
-        Some(who) => times.with(|times| what_happens(who, times.setup())),
+        Some(who) => times.with(|times| what_happens(who, times)),
         None => Vec::new(),
     };
     let lengths = move || match said.get() {
@@ -148,14 +167,7 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
                     chosen=Signal::derive(move || said.get().map_or(0, |said| said.what))
                     choose=move |what| editor.reword(Change::Step, place, Word::What(what))
                 />
-                " at "
-                <Seconds
-                    editor
-                    label="When, in seconds"
-                    value=Signal::derive(move || said.get()?.at.map(|at| at.since(Time::ZERO)))
-                    range=|| (Duration::ZERO, limits::LATEST.since(Time::ZERO))
-                    enter=move |at| editor.reword(Change::Step, place, Word::At(Time::ZERO + at))
-                />
+                " " <Beginning editor place said />
                 {joint}
                 <span hidden=move || length().is_none()>
                     <Seconds
@@ -170,6 +182,35 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
             </span>
             <button class="out" aria-label="Remove this fault" on:click=remove>"×"</button>
         </li>
+    }
+}
+
+/// When a fault begins: at a time, or at a point of a client's job.
+#[component]
+fn Beginning(editor: Editor, place: usize, said: Memo<Option<Sentence>>) -> impl IntoView {
+    let all = move || editor.times.with(|times| beginnings(times, place));
+    let chosen = Signal::derive(move || {
+        let anchor = said.get().and_then(|said| said.anchor);
+        all().iter().position(|(other, _)| *other == anchor).unwrap_or_default()
+    });
+    let words = Signal::derive(move || all().into_iter().map(|(_, words)| words).collect());
+    let choose = move |index: usize| {
+        if let Some((anchor, _)) = all().get(index) {
+            editor.reword(Change::Step, place, Word::Anchor(*anchor));
+        }
+    };
+    view! {
+        <Choice label="When it begins" words chosen choose />
+        <span hidden=move || chosen.get() != 0>
+            " "
+            <Seconds
+                editor
+                label="When, in seconds"
+                value=Signal::derive(move || said.get()?.at.map(|at| at.since(Time::ZERO)))
+                range=|| (Duration::ZERO, limits::LATEST.since(Time::ZERO))
+                enter=move |at| editor.reword(Change::Step, place, Word::At(Time::ZERO + at))
+            />
+        </span>
     }
 }
 

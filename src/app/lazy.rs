@@ -15,6 +15,7 @@ use super::answers::Answers;
 use super::browser;
 use super::choose::Choose;
 use super::compare::Compare;
+use super::course::Course;
 use super::faults::Faults;
 use super::options::{Also, Options};
 use super::page::Page;
@@ -50,6 +51,7 @@ chunk!(options from run: |page| view! { <Options page /> });
 chunk!(also from run: |page| view! { <Also page /> });
 chunk!(compare from run: |page| view! { <Compare page /> });
 chunk!(faults from faults: |page| view! { <Faults page /> });
+chunk!(course from course: |page| view! { <Course page /> });
 chunk!(share from share: |page| view! { <Share page /> });
 chunk!(answers from answers: |page| view! { <Answers page /> });
 chunk!(service_table from choose: |page| view! { <ServiceTable page /> });
@@ -80,6 +82,8 @@ pub enum Chunk {
     ServiceTable,
     /// Which lock somebody should use.
     Choose,
+    /// The exercises.
+    Course,
 }
 
 /// Resolves to whether the chunk could be loaded.
@@ -93,6 +97,7 @@ impl Chunk {
             Chunk::Also => Box::pin(async move { also(place, page).await.is_ok() }),
             Chunk::Compare => Box::pin(async move { compare(place, page).await.is_ok() }),
             Chunk::Faults => Box::pin(async move { faults(place, page).await.is_ok() }),
+            Chunk::Course => Box::pin(async move { course(place, page).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(place, page).await.is_ok() }),
             Chunk::Answers => Box::pin(async move { answers(place, page).await.is_ok() }),
             Chunk::ServiceTable => {

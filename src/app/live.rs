@@ -6,8 +6,8 @@ use super::caption::PlayButton;
 use super::page::Page;
 use super::stage::Stage;
 use crate::link::Query;
+use crate::show::Place;
 use crate::show::phrases::sentence;
-use crate::show::{BeatKind, Place};
 
 /// A run, told in a sentence and shown in a small picture.
 #[component]
@@ -34,7 +34,7 @@ pub fn Live(
         None => page.scene.get().verdict.title.clone(),
     };
     let is_bad = move || match &page.sight.get().moment {
-        Some(moment) => page.scene.get().story.beats[moment.beat].kind == BeatKind::Loss,
+        Some(moment) => page.scene.get().story.tells_loss(moment),
         None => page.scene.get().verdict.is_bad,
     };
     view! {

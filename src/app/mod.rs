@@ -11,17 +11,20 @@ mod canvas;
 mod caption;
 mod choose;
 mod compare;
+mod course;
 mod embed;
 mod fault_lanes;
 mod faults;
 mod handles;
 mod lazy;
+mod lesson;
 mod live;
 mod moments;
 mod options;
 mod page;
 mod panels;
 mod player;
+mod present;
 mod sentence;
 mod service_table;
 mod share;
@@ -40,6 +43,7 @@ use panels::{Also, FirstSteps, Panels};
 use sentence::Sentence;
 use stage::Stage;
 
+use crate::link::Query;
 use crate::show::{Place, Question};
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
@@ -52,10 +56,13 @@ fn Simulator(
 ) -> impl IntoView {
     let page = open(&query, Place::Page);
     below::follow(page);
+    let shows_summary = move || page.player.now.get().shows_summary;
     view! {
         <Story page />
+        <Show when=shows_summary><lesson::Summary page /></Show>
+        <Show when=move || page.is_presented.get()><present::SlideControls page /></Show>
         // They would tell the answer.
-        <div hidden=move || page.question().is_some()>
+        <div hidden=move || page.question().is_some() || page.is_presented.get() || shows_summary()>
             <Panels page first />
         </div>
         <Printed page />
@@ -92,6 +99,18 @@ pub(crate) fn Figure(
     }
 }
 
+/// The exercises, which are a chunk of their own.
+#[component]
+fn Exercises(query: String, place: Place) -> impl IntoView {
+    let page = open(&query, place);
+    view! {
+        <div class="course" class:embed=place == Place::Embedded>
+            <Notices page />
+            <lazy::Lazy page chunk=lazy::Chunk::Course is_wanted=Memo::new(|_| true) />
+        </div>
+    }
+}
+
 /// The state that a query stands for, which follows the browser and the keys.
 fn open(query: &str, place: Place) -> Page {
     let page = Page::new(query, place);
@@ -104,6 +123,7 @@ fn open(query: &str, place: Place) -> Page {
 /// The run: its sentence, its picture, and how it ends.
 #[component]
 fn Story(page: Page) -> impl IntoView {
+    let is_asking = move || page.question().is_some();
     let class = move || {
         let now = page.player.now.get();
         match (now.after, now.has_played) {
@@ -114,12 +134,15 @@ fn Story(page: Page) -> impl IntoView {
     };
     view! {
         <Notices page />
-        <div class=class>
-            <Sentence page />
+        <div class=class data-asking=is_asking hidden=move || page.player.now.get().shows_summary>
+            <fieldset disabled=is_asking><Sentence page /></fieldset>
             <Stage page />
-            <Moments page />
+            <div class="along">
+                <Moments page />
+                {(page.place == Place::Page).then(|| view! { <lesson::LessonLine page /> })}
+            </div>
             <Caption page />
-            <Also page />
+            <fieldset disabled=is_asking><Also page /></fieldset>
         </div>
     }
 }
@@ -168,6 +191,15 @@ pub fn mount() {
     let (Some(place), query) = (find("#simulator"), browser::query_string()) else {
         return;
     };
+    if find(".course").is_some() || Query::parse(&query).0.view.exercise > 0 {
+        let within = if find(".embed").is_some() { Place::Embedded } else { Place::Page };
+        place.set_text_content(None);
+        return mount_to(
+            place.unchecked_into(),
+            move || view! { <Exercises query place=within /> },
+        )
+        .forget();
+    }
     if find(".embed").is_some() {
         place.set_text_content(None);
         return mount_to(place.unchecked_into(), move || view! { <Figure query /> }).forget();

@@ -121,7 +121,7 @@ fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> 
 
 /// One setting, with the control that its values need.
 #[component]
-fn Setting(page: Page, key: &'static Key) -> impl IntoView {
+pub fn Setting(page: Page, key: &'static Key) -> impl IntoView {
     let name = settings::name(key.name).unwrap_or(key.name);
     let value = move || key.kind.print((key.get)(&page.query.get()));
     let class = move || {
@@ -129,6 +129,11 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
     };
     let set = move |word: String| {
         page.change(Change::Step, |params: &mut Params| read(key, &word, params));
+    };
+    let is_possible = move |word| {
+        let mut query = page.query.get();
+        read(key, word, &mut query.params);
+        (key.get)(&query.settled()) == (key.get)(&query)
     };
     let error = FieldError::new(page);
     let control = match key.kind {
@@ -142,7 +147,7 @@ fn Setting(page: Page, key: &'static Key) -> impl IntoView {
         Kind::Choice(words) => {
             let option = move |&word: &&'static str| {
                 view! {
-                    <option value=word selected=move || value() == word>{settings::choice(key.name, word)}</option>
+                    <option value=word disabled=move || !is_possible(word) selected=move || value() == word>{settings::choice(key.name, word)}</option>
                 }
             };
             EitherOf3::B(view! {

@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::player::Player;
-use crate::link::{Chain, Query, View};
+use crate::link::{Chain, Query, Quiz, Subject, View};
 use crate::show::words::why_unavailable;
 use crate::show::{
-    Answer, Held, Moment, Picture, Place, Question, Run, Scene, Shown, TimeAxis, Verdict,
+    Answer, Held, Moment, Picture, Place, Question, Run, Scene, Shown, TimeAxis, Verdict, lesson,
 };
 use crate::sim::{Duration, Params, Time};
 
@@ -43,6 +43,12 @@ pub struct Page {
     pub difference: RwSignal<Option<Time>>,
     /// What is asked about the run.
     pub asked: RwSignal<Option<Asked>>,
+    /// The attack on a student's defence, which is shown instead of the run of the address.
+    pub attack: RwSignal<Option<Params>>,
+    /// Which stop of the lesson the run is, from 0.
+    pub stop: Memo<Option<usize>>,
+    /// Whether the run fills the screen.
+    pub is_presented: Memo<bool>,
     /// The axis of the picture, while none of its own ends is pulled.
     pub axis: Memo<Arc<TimeAxis>>,
     /// What is to be seen now.
@@ -113,12 +119,19 @@ impl Page {
         let panel = RwSignal::new(query.other().map(|_| Panel::Compare));
         let query = RwSignal::new(query);
         let notices = RwSignal::new(notices.iter().map(ToString::to_string).collect());
+        let attack = RwSignal::new(None::<Params>);
+        let is_presented = Memo::new(move |_| {
+            let view = query.get().view;
+            view.present && view.exercise == 0 && place == Place::Page
+        });
         let setups = Memo::new(move |_| {
-            let query = query.get();
+            let query = attack.get().map_or_else(|| query.get(), Query::from);
             (query.setup(), query.other().map(|other| other.setup()))
         });
         let scene = derived(move |before| {
             let ((setup, other), before) = (setups.get(), before.map(Arc::as_ref));
+            // A slide enlarges the low picture of a figure.
+            let place = if is_presented.get() { Place::Embedded } else { place };
             Scene { other: other.map(Run::of), place, ..Scene::new(setup, before) }
         });
         let width = RwSignal::new(FIRST_WIDTH);
@@ -142,7 +155,7 @@ impl Page {
                 width: width.get(),
                 axis: &axis,
                 moment: moment.as_ref(),
-                has_handles: place == Place::Page && panel.get() != Some(Panel::Faults),
+                has_handles: scene.place == Place::Page && panel.get() != Some(Panel::Faults),
                 held: held.as_ref(),
                 difference: difference.get(),
             });
@@ -161,6 +174,9 @@ impl Page {
             changes: RwSignal::new((0.0, 0.0)),
             difference,
             asked,
+            attack,
+            is_presented,
+            stop: Memo::new(move |_| lesson::position(setups.get().0.params())),
             axis,
             sight,
             adjusted: StoredValue::new(None),
@@ -178,6 +194,14 @@ impl Page {
             Asked { question, given: None }
         };
         self.asked.set(self.query.get_untracked().view.quiz.map(asks));
+    }
+
+    /// Asks the reader how the run ends.
+    pub fn guess_first(self) {
+        let mut query = self.query.get_untracked();
+        query.view.quiz = Some(Quiz { subject: Subject::Stored, at: None });
+        self.panel.set(None);
+        self.turn(Change::Step, query);
     }
 
     /// The question that is still open.
@@ -233,11 +257,13 @@ impl Page {
         });
     }
 
-    /// Goes to the moment that the address names, if it names one.
+    /// Goes to the moment that the address names, if it names one. Slides begin at the first.
     pub fn show_moment(self) {
         let at = self.query.get_untracked().view.t;
         if !at.is_zero() {
             self.go_to(Time::ZERO + at);
+        } else if self.is_presented.get_untracked() {
+            self.player.go(0.0);
         }
     }
 
@@ -248,6 +274,8 @@ impl Page {
         let (mut params, mut query) = (shown.params, shown);
         to(&mut params);
         self.chain.update_value(|chain| query = chain.turn(shown, params));
+        // A student who tries again takes back the claim.
+        query.view.impossible = false;
         // Where the upper run becomes the lower one, the lower one becomes what the upper one was.
         if change == Change::Step && shown.other().is_some() && query.other().is_none() {
             query.put_beside(shown.params);
@@ -331,11 +359,15 @@ impl Page {
     /// Plays from a moment of the story to its end, or to an open question.
     pub fn play(self, from: f64) {
         self.held.set(None);
-        let until = open(self.asked.get_untracked()).map(|question| {
-            let story = &self.scene.get_untracked().story;
-            story.until(question.moment.now, &self.axis.get_untracked())
-        });
-        self.player.play(self.scene, from, until.unwrap_or(f64::INFINITY));
+        self.player.play(self.scene, from, self.tellable());
+    }
+
+    /// How many milliseconds of the story can be told without answering an open question.
+    fn tellable(self) -> f64 {
+        let story = &self.scene.get_untracked().story;
+        open(self.asked.get_untracked()).map_or(story.length, |question| {
+            story.before(question.hidden_from(), &self.axis.get_untracked())
+        })
     }
 
     /// Goes to a moment of the run.
@@ -347,18 +379,14 @@ impl Page {
         self.player.go(self.scene.get_untracked().story.until(at, &axis));
     }
 
-    /// Goes some turning points on or back from the present one. After the last comes the whole run.
+    /// Goes some turning points on or back. After the last comes the whole run, or the open question.
     pub fn go_by(self, steps: isize) {
-        if open(self.asked.get_untracked()).is_some() {
-            return;
-        }
-        let scene = self.scene.get_untracked();
-        let moment =
-            self.sight.with_untracked(|sight| sight.moment.as_ref().map(|moment| moment.beat));
-        let last = scene.story.beats.len();
-        let to = moment.unwrap_or(last).saturating_add_signed(steps);
+        let (story, end) = (&self.scene.get_untracked().story, self.tellable());
+        let last = (0..story.beats.len()).take_while(|&beat| story.after(beat) < end).count();
+        let now = self.player.now.get_untracked().after.map(|after| story.told(after) as usize);
+        let to = now.unwrap_or(last).saturating_add_signed(steps);
         if to < last {
-            self.player.go(scene.story.after(to));
+            self.player.go(story.after(to));
         } else {
             self.player.show_whole_run();
         }

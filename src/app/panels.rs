@@ -5,9 +5,9 @@ use wasm_bindgen::JsCast as _;
 
 use super::lazy::{Chunk, Lazy};
 use super::page::{Page, Panel};
-use super::{browser, compare, options};
+use super::{browser, compare, options, present};
 use crate::link::schema;
-use crate::show;
+use crate::show::{self, Place};
 use crate::sim::{Params, Time};
 
 /// The steps as they are in the page before the program runs.
@@ -29,24 +29,22 @@ pub fn has_any(page: Page) -> bool {
 #[component]
 pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
     let steps_open = RwSignal::new(first.are_open);
+    // They come back when another panel closes.
+    let shows_steps = Memo::new(move |_| steps_open.get() && page.panel.get().is_none());
     let is_first_run = move || {
         page.query.get().params == Params::default() && page.player.now.get().after.is_none()
     };
     // The page has the steps of its first run as HTML.
     let has_steps = !first.html.is_empty();
-    let wants_steps = Memo::new(move |_| steps_open.get() && !(has_steps && is_first_run()));
+    let wants_steps = Memo::new(move |_| shows_steps.get() && !(has_steps && is_first_run()));
     let changed = Memo::new(move |_| options::changed(&page.query.get()).count());
     let more = move || match changed.get() {
         0 => "More options".to_string(),
         changed => format!("More options ({changed})"),
     };
-    // On a phone, what is open would stand before the steps, and hide that they are there.
     let open_steps = move || {
-        steps_open.update(|open| *open = !*open);
-        if page.width.get_untracked() < 900.0 && page.panel.get_untracked() != Some(Panel::Compare)
-        {
-            page.panel.set(None);
-        }
+        steps_open.set(!shows_steps.get_untracked());
+        page.panel.set(None);
     };
     // Two runs stay in the picture while another panel is open.
     let is_compared =
@@ -66,12 +64,15 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
     let options = tools || options::keys().any(|key| page.offers(key.name));
     view! {
         <div class="quiet">
-            {steps.then(|| view! { <Opener id="Steps" is_open=steps_open on_press=open_steps>"Steps"</Opener> })}
+            {steps.then(|| view! { <Opener id="Steps" is_open=shows_steps on_press=open_steps>"Steps"</Opener> })}
             {tools.then(|| view! { <PanelOpener page panel=Panel::Compare>{compare}</PanelOpener> })}
             {faults.then(|| view! { <PanelOpener page panel=Panel::Faults>"Add a fault"</PanelOpener> })}
             {tools.then(|| view! { <PanelOpener page panel=Panel::Share>"Share"</PanelOpener> })}
             {options.then(|| view! { <PanelOpener page panel=Panel::Options>{more}</PanelOpener> })}
-            <Undo page />
+            <span class="actions">
+                <Undo page />
+                {(page.place == Place::Page).then(|| view! { <Teach page /> })}
+            </span>
         </div>
         <Opened page panel=Panel::Compare chunk=Chunk::Compare name="Compare" />
         <Opened page panel=Panel::Faults chunk=Chunk::Faults name="Add a fault" />
@@ -80,7 +81,7 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
         <section
             class="panel steps"
             aria-label="Steps"
-            hidden=move || !steps_open.get()
+            hidden=move || !shows_steps.get()
             on:click=press
         >
             <Playing page />
@@ -135,6 +136,19 @@ fn PanelOpener(page: Page, panel: Panel, children: Children) -> impl IntoView {
     view! { <Opener id=format!("{panel:?}") is_open=Signal::derive(is_open) on_press=press>{children()}</Opener> }
 }
 
+/// Two ways to show the run to others.
+#[component]
+fn Teach(page: Page) -> impl IntoView {
+    let guess = move |_| {
+        page.guess_first();
+        browser::go_to_run();
+    };
+    view! {
+        <button class="txt" data-id="guess" on:click=guess>"Guess first"</button>
+        <button class="txt" data-id="present" on:click=move |_| present::enter(page)>"Present"</button>
+    }
+}
+
 /// Takes changes back, and makes them again.
 #[component]
 fn Undo(page: Page) -> impl IntoView {
@@ -184,7 +198,9 @@ fn Playing(page: Page) -> impl IntoView {
     let after = move || player.now.get().after.unwrap_or_else(length).to_string();
     view! {
         <div class="playing-controls">
+        <label for="moment">"Moment"</label>
         <input
+            id="moment"
             type="range"
             data-id="time"
             min="0"

@@ -39,6 +39,8 @@ pub struct Progress {
     pub has_played: bool,
     /// What is said instead of the verdict, until anything changes.
     pub answer: Option<Verdict>,
+    /// Whether the summary of the lesson is shown instead of the run, until anything changes.
+    pub shows_summary: bool,
 }
 
 impl Player {
@@ -126,7 +128,7 @@ impl Player {
         if self.started.try_get_value() != Some(started) {
             return;
         }
-        let is_told = scene.story.beats.get(beat).is_none_or(|beat| beat.start() >= until);
+        let is_told = scene.story.after(beat) >= until;
         let beat = match is_told {
             false => beat,
             true if self.repeats.get_untracked() => 0,

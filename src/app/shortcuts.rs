@@ -4,8 +4,8 @@
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
 
-use super::browser;
 use super::page::Page;
+use super::{browser, present};
 
 /// Where keys have a meaning of their own.
 const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";
@@ -25,12 +25,22 @@ fn press(page: Page, event: &web_sys::KeyboardEvent) {
     };
     let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .pips"));
     let has_control = event.ctrl_key() || event.meta_key();
+    let is_presented = page.is_presented.get_untracked();
+    let turns_slides = is_presented && !matches("input, select");
     match event.key().to_ascii_lowercase().as_str() {
         // Fields have an undo of their own while somebody types.
         "z" if has_control && !event.alt_key() && !browser::is_typing() => {
             browser::undo(event.shift_key())
         }
         _ if has_control || event.alt_key() => return,
+        "escape" if is_presented => present::leave(page),
+        "pagedown" if is_presented => present::forward(page),
+        "pageup" if is_presented => present::back(page),
+        "arrowright" | "arrowdown" if turns_slides => present::forward(page),
+        "arrowleft" | "arrowup" if turns_slides => present::back(page),
+        " " if is_presented && (!is_in_control || matches(".play, .act, .quiet")) => {
+            present::forward(page)
+        }
         " " if !is_in_control => page.play_or_pause(),
         "arrowleft" if !is_in_control || is_in_player => page.go_by(-1),
         "arrowright" if !is_in_control || is_in_player => page.go_by(1),

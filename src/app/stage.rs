@@ -9,6 +9,9 @@ use super::handles::Handle;
 use super::page::Page;
 use crate::show::{BeatKind, HandleKind};
 
+/// The width at which a presented picture is drawn, in pixels. It is then enlarged to the screen.
+const SLIDE: f64 = 760.0;
+
 /// The widths for which there is a picture before the program, in pixels.
 #[cfg(feature = "ssr")]
 const STILLS: &[(f64, &str)] = &[(358.0, "phone"), (712.0, "tablet"), (1_080.0, "wide")];
@@ -25,7 +28,19 @@ const STILL_BESIDE: &[(f64, &str)] = &[(480.0, "beside")];
 #[component]
 pub fn Stage(page: Page) -> impl IntoView {
     let stage = NodeRef::<leptos::html::Div>::new();
-    measure(stage, page.width);
+    let room = RwSignal::new(page.width.get_untracked());
+    measure(stage, room);
+    Effect::new(move || {
+        let width = if page.is_presented.get() { room.get().min(SLIDE) } else { room.get() };
+        if width != page.width.get_untracked() {
+            page.width.set(width);
+        }
+    });
+    let zoom =
+        Signal::derive(
+            move || if page.is_presented.get() { (room.get() / SLIDE).max(1.0) } else { 1.0 },
+        );
+    let style = move || format!("--height: {}", page.sight.get().picture.height as i32);
     let class = move || match &page.sight.get().moment {
         Some(moment) if moment.impact > 0.0 && moment.impact < 1.0 => {
             match page.scene.get().story.beats[moment.beat].kind {
@@ -36,9 +51,9 @@ pub fn Stage(page: Page) -> impl IntoView {
         _ => "stage",
     };
     view! {
-        <div class=class node_ref=stage>
+        <div class=class style=style node_ref=stage>
             {if cfg!(not(feature = "ssr")) {
-                Either::Left(view! { <Canvas page /> })
+                Either::Left(view! { <Canvas page zoom /> })
             } else {
                 Either::Right(stills(page))
             }}

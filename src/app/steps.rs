@@ -18,9 +18,9 @@ pub fn Steps(page: Page) -> impl IntoView {
         None => "Press a step to go there.".into(),
     };
     view! {
+        <div inner_html=include_str!("../../assets/legend.html")></div>
         <p class="now">{state}</p>
         {move || list(page, &page.scene.get())}
-        <div inner_html=include_str!("../../assets/legend.html")></div>
     }
 }
 

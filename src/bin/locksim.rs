@@ -2,13 +2,16 @@
 
 #![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
 
+use std::collections::BTreeMap;
 use std::io::{self, ErrorKind, Write as _};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
+use lock_simulator::course::{Exercise, Grade, Grading};
 use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
     Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
@@ -52,6 +55,11 @@ enum Command {
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
+    },
+    /// Grade solutions to the exercises. Fails unless every line is solved.
+    Grade {
+        /// A text file with a link on each line. Anything before the link is taken as a name.
+        file: PathBuf,
     },
     /// Add faults to a run, and find the smallest run that goes wrong.
     #[command(after_help = EXAMPLES)]
@@ -101,12 +109,17 @@ enum Format {
 
 fn main() -> ExitCode {
     let output = match Command::parse() {
+        Command::Grade { file } => return grade(&file),
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => limits(&link.query, format),
         Command::Search { link, bad, faults, kinds, format } => {
             search(&link.query, Bounds { violation: bad, max_faults: faults, kinds }, format)
         }
     };
+    print(&output)
+}
+
+fn print(output: &str) -> ExitCode {
     match writeln!(io::stdout(), "{}", output.trim_end()) {
         // A reader such as `head` closes the pipe when it has seen enough.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -221,6 +234,39 @@ fn search(query: &Query, bounds: Bounds, format: Format) -> String {
             format!("{json:#}")
         }
     }
+}
+
+fn grade(file: &Path) -> ExitCode {
+    let text = match std::fs::read(file) {
+        Ok(bytes) => String::from_utf8_lossy(&bytes).replace('\u{feff}', ""),
+        Err(error) => {
+            eprintln!("error: cannot read {}: {error}", file.display());
+            return ExitCode::FAILURE;
+        }
+    };
+    // A class hands in the same links many times, and some take a long search.
+    let mut known: BTreeMap<String, Grade> = BTreeMap::new();
+    let mut judge = |link: &str| {
+        let query = parse_link(link)?;
+        let exercise = Exercise::numbered(query.view.exercise)?;
+        let grade =
+            known.entry(query.print()).or_insert_with(|| Grading::new(exercise, &query).finish());
+        let says = format!("exercise {}: {}", query.view.exercise, grade.title);
+        if grade.is_solved { Ok(says) } else { Err(format!("{says} {}", grade.reason)) }
+    };
+    let (mut solved, mut all) = (0, 0);
+    for (number, line) in (1..).zip(text.lines().map(str::trim)).filter(|(_, it)| !it.is_empty()) {
+        let (name, link) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
+        let name = if name.is_empty() { String::new() } else { format!(" ({})", name.trim()) };
+        let result = judge(link);
+        solved += usize::from(result.is_ok());
+        all += 1;
+        let (Ok(says) | Err(says)) = result;
+        // Students wrote this text, and it goes to a terminal.
+        print(&plain(&format!("line {number}{name}: {says}")).replace(char::is_control, " "));
+    }
+    let printed = print(&format!("{solved} of {all} solved."));
+    if solved == all && all > 0 { printed } else { ExitCode::FAILURE }
 }
 
 /// The spinner draws on standard error, and only if that is a terminal.

@@ -66,6 +66,12 @@ pub struct View {
     pub quiz: Option<Quiz>,
     /// What is asked about many runs like this one.
     pub ask: Option<Ask>,
+    /// Whether the run fills the screen, for a lecture.
+    pub present: bool,
+    /// The number of the exercise that the run answers, from 1. Zero: none.
+    pub exercise: u8,
+    /// Whether the answer to that exercise is that it cannot be done.
+    pub impossible: bool,
 }
 
 impl View {
@@ -95,6 +101,9 @@ impl Default for Query {
             controls: Controls::default(),
             quiz: None,
             ask: None,
+            present: false,
+            exercise: 0,
+            impossible: false,
         };
         Query { params: Params::default(), view }
     }

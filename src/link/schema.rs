@@ -48,7 +48,7 @@ impl Key {
 
     /// Whether it changes the run itself, and not only how the run is shown.
     pub fn is_of_run(&self) -> bool {
-        let view = [&T, &EMBED, &THEME, &CONTROLS, &QUIZ, &ASK];
+        let view = [&T, &EMBED, &THEME, &CONTROLS, &QUIZ, &ASK, &PRESENT, &EXERCISE, &IMPOSSIBLE];
         !view.iter().any(|key| key.name == self.name)
     }
 
@@ -102,6 +102,8 @@ macro_rules! keys {
 }
 
 keys! {
+    EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise.",
+        always, view.exercise, number, small_number;
     SERVICE "service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
     SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
@@ -190,6 +192,10 @@ keys! {
     ASK "ask": Kind::Ask,
         "Which answer below the run is shown: the search, the map, or the limits of the lease.",
         always, view.ask, Value::Ask, Value::ask;
+    PRESENT "present": Kind::Switch, "Whether the run fills the screen, for a lecture.",
+        always, view.present, Value::Switch, Value::switch;
+    IMPOSSIBLE "impossible": Kind::Switch, "Whether the answer to the exercise is that it cannot be done.",
+        always, view.impossible, Value::Switch, Value::switch;
 }
 
 /// Whether a clock can be set in this run, or in a run that a search tries.

@@ -1,6 +1,6 @@
 //! A question to the reader. The picture stops there and hides the answer.
 
-use super::phrases::carried;
+use super::phrases::{about, carried, owners};
 use super::run::{Arrival, Run};
 use super::story::{Message, Moment};
 use crate::link::{Quiz, Subject};
@@ -15,6 +15,8 @@ pub struct Question {
     pub answers: Vec<Answer>,
     /// The right answer.
     pub right: Answer,
+    /// Why it is right.
+    why: String,
     /// Where the picture stops, and what is asked there.
     pub moment: Moment,
     /// The run, without what would tell the answer.
@@ -74,6 +76,20 @@ impl Question {
         }
     }
 
+    /// Says whether an answer is right, and why.
+    pub fn feedback(&self, given: Answer) -> String {
+        let [said, right] = [given, self.right].map(|answer| answer.says(self.subject));
+        match given == self.right {
+            true => format!("You were right. {}", self.why),
+            false => format!("“{said}” is wrong. The answer is “{right}”. {}", self.why),
+        }
+    }
+
+    /// The moment from which the story would give the answer away.
+    pub fn hidden_from(&self) -> Time {
+        self.moment.gap.map_or(self.moment.now, |gap| gap.from)
+    }
+
     /// Asks what the storage has in the end. If no moment is given, it asks while the last write
     /// that matters is on its way.
     fn stored(run: &Run, at: Option<Time>) -> Question {
@@ -101,10 +117,17 @@ impl Question {
         let says = if two { "What will be stored?" } else { "Whose data is saved last?" };
         let mut answers: Vec<Answer> = run.setup().clients().map(Answer::Client).collect();
         answers.extend(two.then_some(Answer::Both));
-        answers.extend((right == Answer::Nobody).then_some(right));
+        answers.push(Answer::Nobody);
         let gap = Gap { subject: Subject::Stored, from: now };
         let moment = Moment { message, ..moment(says, now, gap) };
-        Question { subject: Subject::Stored, answers, right, moment, shown: run.clone() }
+        Question {
+            subject: Subject::Stored,
+            answers,
+            right,
+            why: why_stored(run),
+            moment,
+            shown: run.clone(),
+        }
     }
 
     /// Asks who has the lock. Some client may still believe in a lock that it has lost.
@@ -134,7 +157,48 @@ impl Question {
         let gap = Gap { subject: Subject::Holder, from };
         let moment = moment("Who has the lock now?", now, gap);
         let shown = without_lock(run.clone(), from);
-        Question { subject: Subject::Holder, answers, right, moment, shown }
+        Question {
+            subject: Subject::Holder,
+            answers,
+            right,
+            why: why_held(run, now),
+            moment,
+            shown,
+        }
+    }
+}
+
+fn why_stored(run: &Run) -> String {
+    let Some(last) = run.saved.last() else {
+        return "No write was saved.".into();
+    };
+    let writer = last.write.client;
+    let refused = run.refused.iter().rfind(|refused| !last.parts.contains(&refused.write.client));
+    let mut lost = run.losers();
+    lost.retain(|client| !last.parts.contains(client));
+    match refused {
+        _ if !lost.is_empty() => {
+            format!("{writer} saved last, and had not read {} data.", owners(&lost))
+        }
+        Some(refused) => format!("The storage refused {}’s write.", refused.write.client),
+        None if last.parts.len() > 1 => {
+            format!("{writer} read what was saved before, and added its line.")
+        }
+        None => format!("Only {writer} saved anything."),
+    }
+}
+
+fn why_held(run: &Run, now: Time) -> String {
+    let time = |at: Time| about(at.since(Time::ZERO));
+    let held = run.turns.iter().find(|turn| turn.span.contains(now));
+    match (held, run.turns.iter().rfind(|turn| turn.span.to <= now)) {
+        (Some(turn), _) => {
+            format!("{} got the lock at {}, and still had it.", turn.client, time(turn.span.from))
+        }
+        (None, Some(turn)) => {
+            format!("{} had the lock last, until {}.", turn.client, time(turn.span.to))
+        }
+        (None, None) => "The service had not granted the lock yet.".into(),
     }
 }
 
@@ -192,9 +256,21 @@ mod tests {
             let Question { answers, right, moment, .. } = asked(link);
             (answers.len(), right.says(Subject::Stored), seconds(moment.now) > 8.0)
         };
-        assert_eq!(asked("quiz=stored"), (3, "A’s data".into(), true));
-        assert_eq!(asked("storage=fencing&quiz=stored"), (3, "B’s data".into(), true));
-        assert_eq!(asked("pause=3&quiz=stored"), (3, "Both".into(), false));
+        assert_eq!(asked("quiz=stored"), (4, "A’s data".into(), true));
+        assert_eq!(asked("storage=fencing&quiz=stored"), (4, "B’s data".into(), true));
+        assert_eq!(asked("pause=3&quiz=stored"), (4, "Both".into(), false));
+    }
+
+    #[test]
+    fn the_reader_is_told_right_or_wrong_and_why() {
+        let told = |link| asked(link).feedback(Answer::Client(ClientId::B)).replace('\u{a0}', " ");
+        let wrong = "“B’s data” is wrong. The answer is “A’s data”. A saved last, and had not read B’s data.";
+        assert_eq!(told("quiz=stored"), wrong);
+        assert_eq!(
+            told("storage=fencing&quiz=stored"),
+            "You were right. The storage refused A’s write."
+        );
+        assert!(told("quiz=holder").ends_with("“Nobody”. B had the lock last, until 6.2 s."));
     }
 
     #[test]

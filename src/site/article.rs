@@ -9,7 +9,7 @@ use crate::link::Query;
 use crate::show::{Place, Scene, image};
 
 /// The cases that the article itself shows.
-const SHOWN: [&str; 3] = ["bigdata#25", "redsync#6", "redbeat#163"];
+const SHOWN: [&str; 3] = ["etcd#11457", "ShedLock#1502", "redisson#5698"];
 
 /// The width of the figures' pictures, in pixels.
 const WIDTH: f64 = 480.0;

@@ -51,7 +51,7 @@ pub struct FigureEvent {
 }
 
 /// Everything that a figure tells the page around it.
-pub const EVENTS: [FigureEvent; 5] = [
+pub const EVENTS: [FigureEvent; 6] = [
     FigureEvent {
         name: "lock-simulator:ready",
         data: "",
@@ -74,6 +74,12 @@ pub const EVENTS: [FigureEvent; 5] = [
         name: "lock-simulator:answer",
         data: "`question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
         meaning: "The reader has answered the question.",
+        told: Told::Everybody,
+    },
+    FigureEvent {
+        name: "lock-simulator:exercise",
+        data: "`exercise`: its number; `solved`: `true` or `false`; `query`: the answer, for `locksim grade`",
+        meaning: "An answer to an exercise has been graded. The first answer is the start of the exercise.",
         told: Told::Everybody,
     },
     FigureEvent {

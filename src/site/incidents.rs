@@ -16,6 +16,33 @@ pub struct Reference {
     pub url: &'static str,
 }
 
+/// What a report is evidence of.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ReportKind {
+    /// A lock failed in use.
+    Failure,
+    /// A lock failed in a test.
+    Test,
+    /// A client lost its lock, and stopped in time.
+    NearMiss,
+    /// Somebody asks what would happen.
+    Question,
+    /// Somebody shows what could happen.
+    Warning,
+}
+
+impl ReportKind {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            ReportKind::Failure => "Failure in use",
+            ReportKind::Test => "Failure in a test",
+            ReportKind::NearMiss => "Near miss",
+            ReportKind::Question => "Question",
+            ReportKind::Warning => "Warning",
+        }
+    }
+}
+
 /// A report, and two runs of the model: what it tells, and the same with a remedy.
 pub struct Incident {
     /// A few words for a heading.
@@ -26,6 +53,8 @@ pub struct Incident {
     pub reference: Reference,
     /// The year of the report.
     pub year: u16,
+    /// Whether anything really failed.
+    pub kind: ReportKind,
     /// The query of the run.
     pub happened: &'static str,
     /// What would have helped, and why.
@@ -37,7 +66,7 @@ pub struct Incident {
 /// All of them: pauses, overlong work, careless clients, broken links, failing services, a waiter.
 pub static INCIDENTS: &[Incident] = &[
     Incident {
-        title: "A collection of 50 s",
+        title: "A garbage collection pause of 50 s",
         story: "An HBase region server stood still for almost 50 s in a garbage collection, lost \
                 its ZooKeeper session and shut itself down. Rightly; but a write can slip out \
                 first. In the run A checks its session (40 s, our figure), freezes for 49.7 s, and \
@@ -47,6 +76,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/mattshma/bigdata/issues/25",
         },
         year: 2016,
+        kind: ReportKind::NearMiss,
         happened: "service=zookeeper&scenario=check-pause&lease=40&pause=49.7&renew=on&obey=on",
         remedy: "Fencing: the storage refuses whatever A sends before it has noticed.",
         remedied: "service=zookeeper&scenario=check-pause&storage=fencing&lease=40&pause=49.7&renew=on&obey=on",
@@ -61,6 +91,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/sibson/redbeat/issues/218",
         },
         year: 2022,
+        kind: ReportKind::NearMiss,
         happened: "service=redis&lease=25&pause=60&renew=on",
         remedy: "What the scheduler did: A finds its lease over and stops. Something else has to \
                  start it again.",
@@ -76,19 +107,21 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/etcd-io/etcd/issues/11457",
         },
         year: 2019,
+        kind: ReportKind::Test,
         happened: "lease=2&pause=4&renew=on&work=2",
         remedy: "Write only if the version that was read is still there. A’s update is refused.",
         remedied: "storage=conditional&lease=2&pause=4&renew=on&work=2",
     },
     Incident {
         title: "Ten seconds of work, eight of lock",
-        story: "A question: the lock lasts 8 s, the work at times 10 s. What if the lock runs out \
+        story: "The lock lasts 8 s, the work at times 10 s. What if the lock runs out \
                 first? In the run B gets it after 8 s, and A writes over B’s data.",
         reference: Reference {
             label: "redsync#6",
             url: "https://github.com/go-redsync/redsync/issues/6",
         },
         year: 2017,
+        kind: ReportKind::Question,
         happened: "service=redis&scenario=overrun&lease=8&pause=10",
         remedy: "Extend the lock during the work, as the thread advises. Then B waits. It is no \
                  help against a pause.",
@@ -104,6 +137,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/lukas-krecan/ShedLock/issues/1502",
         },
         year: 2023,
+        kind: ReportKind::Failure,
         happened: "service=redis&scenario=overrun&lease=60&pause=300&work=120&clients=3",
         remedy: "Keep the lock alive as long as the job runs.",
         remedied: "service=redis&scenario=overrun&lease=60&pause=300&renew=on&work=120&clients=3",
@@ -118,6 +152,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/redisson/redisson/issues/5698",
         },
         year: 2024,
+        kind: ReportKind::Failure,
         happened: "service=redis&scenario=custom&lease=30&renew=on&work=300&faults=cut:A-service:work~120:35",
         remedy: "Stop if no renewal gets through: A gives up just before B begins.",
         remedied: "service=redis&scenario=custom&lease=30&renew=on&obey=on&work=300&faults=cut:A-service:work~120:35",
@@ -132,6 +167,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/laravel/framework/issues/26213",
         },
         year: 2018,
+        kind: ReportKind::Test,
         happened: "service=redis&scenario=custom&lease=10&work=5&clients=3&seed=3&faults=pause:A:write~0.01:7&release=naive",
         remedy: "Delete only one’s own key, as Laravel does since 5.8. C has to wait.",
         remedied: "service=redis&scenario=custom&lease=10&work=5&clients=3&seed=3&faults=pause:A:write~0.01:7",
@@ -146,6 +182,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/leandromoreira/redlock-rb/issues/36",
         },
         year: 2016,
+        kind: ReportKind::Test,
         happened: "service=redis&scenario=custom&renew=on&obey=on&faults=failover:service:acquired,pause:A:work~0.25:3&extend=naive",
         remedy: "Extend only one’s own key. A hears that it is gone, and stops. That both had the \
                  lock at first is the failover’s doing.",
@@ -153,7 +190,7 @@ pub static INCIDENTS: &[Incident] = &[
     },
     Incident {
         title: "Redis out of reach, the database not",
-        story: "A question: a worker loses Redis, but not the database. After 30 s its lock is \
+        story: "A worker loses Redis, but not the database. After 30 s its lock is \
                 gone, and a second worker writes as well. In the run A is cut off for 60 s, our \
                 figure, and its write lands on B’s.",
         reference: Reference {
@@ -161,6 +198,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/redisson/redisson/issues/3636",
         },
         year: 2021,
+        kind: ReportKind::Question,
         happened: "service=redis&scenario=partition&lease=30&pause=60",
         remedy: "Count the holders, and let the database compare the numbers. Redisson has had \
                  such a lock since 2022.",
@@ -168,7 +206,7 @@ pub static INCIDENTS: &[Incident] = &[
     },
     Incident {
         title: "Unplugged",
-        story: "A test: one client takes a ZooKeeper lock, and its network is unplugged until its \
+        story: "One client takes a ZooKeeper lock, and its network is unplugged until its \
                 session has ended. A second gets the lock, and the first goes on undisturbed. \
                 Our lengths: a session of 5 s, 8 s without network.",
         reference: Reference {
@@ -176,6 +214,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/apache/curator/issues/727",
         },
         year: 2015,
+        kind: ReportKind::Test,
         happened: "service=zookeeper&scenario=partition",
         remedy: "Treat “disconnected” as lost, as Curator advises. A hears it after two thirds of \
                  the session, before B can have the lock.",
@@ -191,6 +230,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/hashicorp/consul/issues/9788",
         },
         year: 2021,
+        kind: ReportKind::Test,
         happened: "service=chubby&scenario=partition&lease=15&pause=120&lockdelay=15",
         remedy: "Stop when the session is in doubt, after 15 s. The lock-delay leaves A as long \
                  again to wind up.",
@@ -198,7 +238,7 @@ pub static INCIDENTS: &[Incident] = &[
     },
     Incident {
         title: "A failover forgets the lock",
-        story: "A warning: Redis fails over before a lock’s key has been copied. The promoted \
+        story: "Redis fails over before a lock’s key has been copied. The promoted \
                 replica grants the lock again, and two schedulers do the same work. In the run, \
                 with our lengths, A’s update is lost.",
         reference: Reference {
@@ -206,6 +246,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/sibson/redbeat/issues/163",
         },
         year: 2020,
+        kind: ReportKind::Warning,
         happened: "service=redis&scenario=failover",
         remedy: "A lock from etcd, where a majority stores each grant. The next leader knows of \
                  A’s lock and lease.",
@@ -221,6 +262,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/redis/redis/issues/416",
         },
         year: 2012,
+        kind: ReportKind::Warning,
         happened: "service=redis&scenario=custom&faults=jump:redis1:acquired:172800",
         remedy: "Slew the clock. It gains next to nothing while A has the lock. (Two days would take eleven years.)",
         remedied: "service=redis&scenario=custom&faults=jump:redis1:acquired:172800&clock=slew",
@@ -236,6 +278,7 @@ pub static INCIDENTS: &[Incident] = &[
             url: "https://github.com/etcd-io/etcd/issues/9921",
         },
         year: 2018,
+        kind: ReportKind::Test,
         happened: "scenario=custom&renew=on&work=20&clients=3&faults=pause:B:5:16&recheck=off",
         remedy: "Look for one’s own key first, as etcd does now: B has none and stops.",
         remedied: "scenario=custom&renew=on&work=20&clients=3&faults=pause:B:5:16",

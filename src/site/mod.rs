@@ -18,7 +18,7 @@ pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
 pub use documents::documents;
 pub use guide::guide;
-pub use incidents::{INCIDENTS, Incident, Reference};
+pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 pub use presets::presets;
 pub use social::bitmaps;
 pub use stills::files_of_presets;

@@ -23,7 +23,7 @@ export async function openHost(page: Page, site: string, body: string, policy = 
   await page.addInitScript(() => {
     const told: unknown[] = [];
     Object.assign(window, { told });
-    for (const word of ["ready", "change", "answer", "failure"])
+    for (const word of ["ready", "change", "answer", "exercise", "failure"])
       document.addEventListener(`lock-simulator:${word}`, (event) =>
         told.push([(event.target as Element).id, word, (event as CustomEvent).detail]),
       );

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 /// The parts of `src`, and which others each may use. These have to stand above it, so no two parts
 /// use each other.
-const PARTS: [(&str, &[&str]); 11] = [
+const PARTS: [(&str, &[&str]); 12] = [
     ("sim", &[]),
     ("conformance", &["sim"]),
     ("link", &["sim"]),
@@ -13,10 +13,11 @@ const PARTS: [(&str, &[&str]); 11] = [
     ("show", &["sim", "link", "diagnosis"]),
     ("explore", &["sim", "link", "show"]),
     ("tools", &["sim", "link", "show"]),
-    ("app", &["sim", "link", "show", "explore", "tools"]),
+    ("course", &["sim", "link", "show", "explore"]),
+    ("app", &["sim", "link", "show", "explore", "tools", "course"]),
     ("site", &["sim", "link", "show", "explore", "tools", "app", "conformance"]),
     ("main", &["app"]),
-    ("bin", &["sim", "link", "show", "explore", "site"]),
+    ("bin", &["sim", "link", "show", "explore", "course", "site"]),
 ];
 
 const WEB: [&str; 6] =

@@ -3,6 +3,7 @@
 mod architecture;
 #[cfg(feature = "cli")]
 mod cli;
+mod course;
 mod diagnosis;
 mod explore;
 mod link;

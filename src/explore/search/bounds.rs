@@ -3,7 +3,7 @@
 use super::scope::Scope;
 use crate::link::{Details, Inquiry};
 use crate::sim::choice::choices;
-use crate::sim::{ClockSetting, Failover, LeaseClock, Outcome, Setup};
+use crate::sim::{ClockSetting, Failover, FaultKind, LeaseClock, Outcome, Route, Setup};
 
 choices! {
     /// What can go wrong in a run.
@@ -72,6 +72,22 @@ choices! {
 }
 
 impl SearchedFault {
+    /// The kind that a fault counts as. Any trouble with a message but a late write counts as a loss.
+    pub fn of(fault: &FaultKind) -> SearchedFault {
+        match fault {
+            FaultKind::Pause { .. } => SearchedFault::Pause,
+            FaultKind::Crash { .. } => SearchedFault::Crash,
+            FaultKind::Delay { route: Route::ToStorage, by: Some(_), .. } => SearchedFault::Delay,
+            FaultKind::Delay { .. } => SearchedFault::Lose,
+            FaultKind::Partition { .. } => SearchedFault::Partition,
+            FaultKind::Jump { .. } => SearchedFault::Jump,
+            FaultKind::SetClock { .. } => SearchedFault::Back,
+            FaultKind::ServerCrash { .. } => SearchedFault::Restart,
+            FaultKind::Failover => SearchedFault::Failover,
+            FaultKind::Split { .. } => SearchedFault::Split,
+        }
+    }
+
     /// One of its kind in words.
     pub fn name(self) -> &'static str {
         match self {
@@ -104,6 +120,14 @@ impl Kinds {
     pub(crate) const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
     /// None of them.
     pub const NONE: Kinds = Kinds(0);
+
+    /// The set of some kinds.
+    pub const fn of(kinds: &[SearchedFault]) -> Kinds {
+        match kinds {
+            [] => Kinds::NONE,
+            [first, others @ ..] => Kinds(1 << *first as u8 | Kinds::of(others).0),
+        }
+    }
 
     /// Whether one is among them.
     pub fn contains(self, kind: SearchedFault) -> bool {

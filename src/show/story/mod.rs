@@ -195,6 +195,19 @@ impl Story {
         (after + 1.0).min(self.length - 1.0)
     }
 
+    /// For how many milliseconds the story says and shows nothing of a moment, or of a later one.
+    pub fn before(&self, at: Time, axis: &TimeAxis) -> f64 {
+        let first = self.beats.iter().skip(1).find(|beat| beat.at >= at);
+        first.map_or(self.length, |beat| beat.start + beat.travel).min(self.until(at, axis))
+    }
+
+    /// Whether the caption of a moment tells of lost data.
+    pub fn tells_loss(&self, moment: &Moment) -> bool {
+        self.beats
+            .get(moment.beat)
+            .is_some_and(|beat| beat.kind == BeatKind::Loss && beat.caption == moment.caption)
+    }
+
     /// How many turning points have been told after so many milliseconds, with a part of the
     /// present one.
     pub fn told(&self, after: f64) -> f64 {

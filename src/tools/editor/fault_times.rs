@@ -2,7 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use crate::sim::{Duration, Event, Fault, Observer, Params, Setup, Time, World};
+use super::sentence::all_possible;
+use crate::sim::{
+    Duration, Event, Fault, FaultKind, FaultList, Observer, Params, Setup, Time, World,
+};
 
 /// A run and its faults.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -10,6 +13,10 @@ pub struct FaultTimes {
     setup: Setup,
     /// The faults, and when each of them begins, if it does.
     faults: Vec<(Fault, Option<Time>)>,
+    /// The faults that a reader can choose from.
+    pub(super) offered: Vec<FaultKind>,
+    /// How many faults the run may have.
+    most: usize,
 }
 
 impl FaultTimes {
@@ -19,7 +26,15 @@ impl FaultTimes {
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
         let mut world = World::new(setup);
         while world.step(&mut look) {}
-        FaultTimes { setup, faults: faults.into_iter().zip(look.begins).collect() }
+        let faults = faults.into_iter().zip(look.begins).collect();
+        FaultTimes { setup, faults, offered: all_possible(&setup), most: FaultList::MOST }
+    }
+
+    /// The same, but a reader can add only some kinds of faults, up to a number.
+    #[must_use]
+    pub fn limited(mut self, most: usize, allows: impl Fn(&FaultKind) -> bool) -> FaultTimes {
+        self.offered.retain(allows);
+        FaultTimes { most, ..self }
     }
 
     /// The run.
@@ -41,7 +56,8 @@ impl FaultTimes {
     /// for it.
     pub fn with(&self, fault: Fault) -> Option<Params> {
         let mut params = self.setup.as_custom();
-        let fits = fault.is_in_range() && params.has_place_for(&fault);
+        let fits =
+            self.faults.len() < self.most && fault.is_in_range() && params.has_place_for(&fault);
         (fits && params.faults.push(fault)).then_some(params)
     }
 

@@ -9,5 +9,6 @@ mod sentence;
 
 pub use fault_times::{FaultTimes, nearest, slide};
 pub use sentence::{
-    Sentence, Word, next_fault, pressed, reworded, sentence, victim_name, victims, what_happens,
+    Sentence, Word, beginnings, next_fault, pressed, reworded, sentence, victim_name, victims,
+    what_happens,
 };

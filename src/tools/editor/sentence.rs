@@ -3,8 +3,8 @@
 use super::fault_times::FaultTimes;
 use super::kinds::{Whose, kinds};
 use crate::sim::{
-    ClientId, Direction, Duration, Fault, FaultKind, Node, Params, Route, ServerId, Setup, Start,
-    Time,
+    Anchor, ClientId, Direction, Duration, Fault, FaultKind, Node, Params, Route, ServerId, Setup,
+    Start, Time,
 };
 
 /// How long a new fault lasts.
@@ -19,6 +19,8 @@ pub struct Sentence {
     pub what: usize,
     /// When it begins; nothing, if it never does.
     pub at: Option<Time>,
+    /// The point of a job at which it begins, if it begins right there.
+    pub anchor: Option<Anchor>,
     /// How long it lasts or how far it goes, if that can be changed.
     pub length: Option<Duration>,
     /// The word before the length, "for" or "by". If there is no length, "for good" or nothing.
@@ -42,14 +44,41 @@ pub enum Word {
     What(usize),
     /// When it begins.
     At(Time),
+    /// The point of a job at which it begins. `None` unties it, and keeps its time.
+    Anchor(Option<Anchor>),
     /// How long it lasts or how far it goes.
     Length(Duration),
 }
 
 /// All to whom something can happen: the clients, and each lock server.
-pub fn victims(setup: &Setup) -> Vec<Node> {
-    let servers = ServerId::first(setup.servers()).map(Node::Server);
-    setup.clients().map(Node::Client).chain(servers).collect()
+pub fn victims(times: &FaultTimes) -> Vec<Node> {
+    let mut victims: Vec<Node> = times.offered.iter().map(victim).collect();
+    victims.dedup();
+    victims
+}
+
+/// The ways to say when a fault begins: at a time, or at a point of a client's job.
+pub fn beginnings(times: &FaultTimes, place: usize) -> Vec<(Option<Anchor>, String)> {
+    let client = times.faults().nth(place).map_or(ClientId::A, anchored_to);
+    let point = |&anchor: &Anchor| {
+        let words = match anchor {
+            Anchor::Acquired => format!("as soon as {client} has the lock"),
+            Anchor::Work => format!("right after {client} has read"),
+            Anchor::Checked if !times.setup().job(client).check => return None,
+            Anchor::Checked => format!("right after {client} checks its lease"),
+            Anchor::Write => format!("just before {client} writes"),
+        };
+        Some((Some(anchor), words))
+    };
+    [(None, "at".into())].into_iter().chain(Anchor::ALL.iter().filter_map(point)).collect()
+}
+
+/// Whose job a fault can be tied to.
+fn anchored_to(fault: &Fault) -> ClientId {
+    match (fault.start, victim(&fault.kind)) {
+        (Start::After { client, .. }, _) | (Start::At(_), Node::Client(client)) => client,
+        (Start::At(_), Node::Server(_) | Node::Storage) => ClientId::A,
+    }
 }
 
 /// The name of a client or a server, for the beginning of a sentence.
@@ -63,8 +92,8 @@ pub fn victim_name(who: Node, setup: &Setup) -> String {
 }
 
 /// All faults that can happen to a client or a server, in words that follow its name.
-pub fn what_happens(who: Node, setup: &Setup) -> Vec<String> {
-    possible(who, setup).iter().map(phrase).collect()
+pub fn what_happens(who: Node, times: &FaultTimes) -> Vec<String> {
+    offered(who, times).iter().map(phrase).collect()
 }
 
 /// The sentence for one of the faults of a run, by its place in the list.
@@ -78,8 +107,12 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
     let is_same = |other: &FaultKind| phrase(other) == phrase(&fault.kind);
     Some(Sentence {
         who,
-        what: possible(who, times.setup()).iter().position(is_same).unwrap_or_default(),
+        what: offered(who, times).iter().position(is_same).unwrap_or_default(),
         at: begins.or(planned),
+        anchor: match fault.start {
+            Start::After { anchor, offset, .. } => offset.is_zero().then_some(anchor),
+            Start::At(_) => None,
+        },
         length: length(&fault.kind),
         joint: match fault.kind {
             FaultKind::Jump { .. } | FaultKind::SetClock { .. } => "by",
@@ -106,18 +139,23 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
     let free = Start::At(now.at.unwrap_or(Time::ZERO));
     let fault = match word {
         Word::Who(who) => {
-            let kinds = possible(who, setup);
+            let kinds = offered(who, times);
             let same = kinds.iter().find(|other| phrase(other) == phrase(&fault.kind));
             match same.or(kinds.first()) {
                 Some(&kind) => Fault { start: free, kind: lasting(kind, now.length) },
                 None => fault,
             }
         }
-        Word::What(what) => match possible(now.who, setup).get(what) {
+        Word::What(what) => match offered(now.who, times).get(what) {
             Some(&kind) => Fault { kind: lasting(kind, now.length), ..fault },
             None => fault,
         },
         Word::At(at) => Fault { start: Start::At(at), ..fault },
+        Word::Anchor(None) => Fault { start: free, ..fault },
+        Word::Anchor(Some(anchor)) => {
+            let (client, offset) = (anchored_to(&fault), Duration::ZERO);
+            Fault { start: Start::After { client, anchor, offset }, ..fault }
+        }
         Word::Length(length) => Fault { kind: lasting(fault.kind, Some(length)), ..fault },
     };
     times.replaced(place, fault)
@@ -126,18 +164,20 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
 /// The fault to add when a reader presses somebody's row in the picture, and the words for it.
 pub fn pressed(times: &FaultTimes, who: Node, at: Time) -> Option<(Fault, String)> {
     let setup = times.setup();
-    let kind = lasting(*possible(who, setup).first()?, Some(ADDED));
+    let kind = lasting(*offered(who, times).first()?, Some(ADDED));
     let fault = Fault { start: Start::At(at), kind };
     let says = format!("{} {} at", victim_name(who, setup), phrase(&kind));
     times.with(fault).map(|_| (fault, says))
 }
 
 /// The fault to add if the reader has not chosen one: first a freeze of A, then freezes of B, each
-/// a second later.
+/// a second later. If freezes are not offered, it is the first kind that is.
 pub fn next_fault(times: &FaultTimes) -> Fault {
     let pause = |client, millis, length| {
         let start = Start::At(Time::ZERO + Duration::from_millis(millis));
-        Fault { start, kind: FaultKind::Pause { client, length } }
+        let first = offered(Node::Client(client), times).first().copied();
+        let kind = first.unwrap_or(FaultKind::Pause { client, length });
+        Fault { start, kind: kind.lasting(length) }
     };
     if times.faults().next().is_none() {
         return pause(ClientId::A, 300, Duration::from_secs(8));
@@ -160,6 +200,16 @@ fn victim(kind: &FaultKind) -> Node {
         }
         FaultKind::Failover => Node::Server(ServerId::FIRST),
     }
+}
+
+fn offered(who: Node, times: &FaultTimes) -> Vec<FaultKind> {
+    times.offered.iter().copied().filter(|kind| victim(kind) == who).collect()
+}
+
+/// All faults that can happen in a run, grouped by their victim.
+pub(super) fn all_possible(setup: &Setup) -> Vec<FaultKind> {
+    let servers = ServerId::first(setup.servers()).map(Node::Server);
+    setup.clients().map(Node::Client).chain(servers).flat_map(|who| possible(who, setup)).collect()
 }
 
 /// All faults that can happen to a client or a server in a run.

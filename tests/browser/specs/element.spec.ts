@@ -153,6 +153,17 @@ test("the page gets the answer to a question, and only then how the run ends", a
   ]);
 });
 
+test("an exercise in another page reports each result", async ({ page, baseURL }) => {
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one" exercise="1"></lock-simulator>`);
+  const figure = new Figure(page);
+  await expect(figure.says).toContainText("Not yet.");
+  await figure.inside.getByRole("textbox", { name: "How long, in seconds" }).fill("8");
+  await page.keyboard.press("Enter");
+  const query = "exercise=1&scenario=custom&faults=pause:A:work~0.25:8";
+  await expect.poll(() => told(page)).toContainEqual(["one", "exercise", { exercise: 1, solved: true, query }]);
+  await figure.fits();
+});
+
 test("messages from other windows are ignored", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one"></lock-simulator><iframe id="other" src="https://your.host/locks/v1/?pause=9"></iframe>`);
   const figure = new Figure(page, "#one");

@@ -39,7 +39,8 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
     for (const run of ["", "storage=fencing", "service=redlock&scenario=clock-jump", "quiz=stored", "service=redis&quiz=holder"]) {
       await page.goto(`v1/?${run}`);
       await expect(says(page)).not.toBeEmpty();
-      expect(await height(), run).toBeLessThanOrEqual(width < 360 ? 440 : 420);
+      const serverLanes = run.includes("redlock") ? 60 : 0;
+      expect(await height(), run).toBeLessThanOrEqual((width < 360 ? 440 : 420) + serverLanes);
       expect(await scrollsSideways(page), run).toBe(false);
     }
     await says(page).click();

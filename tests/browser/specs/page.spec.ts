@@ -135,7 +135,7 @@ test("the part for the steps is fetched once, and tried again if that fails", { 
 test("space plays, and arrows go from moment to moment", async ({ page }) => {
   await open(page);
   await page.keyboard.press("ArrowLeft");
-  await expect(says(page)).toHaveText("A saves its data, right over B’s.");
+  await expect(says(page)).toHaveText("A saves its old copy. B’s line is not in it.");
   await page.keyboard.press("ArrowLeft");
   await expect(says(page)).toHaveText("A wakes up, and thinks the lock is still its own.");
   await page.keyboard.press("ArrowRight");
@@ -162,30 +162,10 @@ test("a printed page has the whole run and its link, and nothing to press", asyn
   expect(corner, "A’s bar, as it is in light colours").toEqual([20, 96, 184, 255]);
 });
 
-test("the next button does what it says, and leads on from run to run", async ({ page }) => {
-  test.slow();
-  await open(page);
-  for (const [button, ending] of [
-    ["Save B’s data", "B’s data is safe."],
-    ["What if A wakes up in time?", "Nothing is lost."],
-    ["And just after its lease?", "A’s data is lost."],
-    ["Close this gap", "B’s data is safe."],
-    ["What if a lock has no tokens?", "B’s data is lost."],
-    ["Save B’s data", "B’s data is safe."],
-    ["What if one server’s clock jumps?", "A’s data is lost."],
-    ["Save A’s data", "A’s data is safe. B has to try again."],
-  ]) {
-    await expect(next(page)).toContainText(button);
-    await next(page).click();
-    await page.getByRole("button", { name: "Skip to the end" }).click();
-    await expect(says(page)).toHaveText(ending);
-  }
-});
-
 test("the story is told from the beginning, can be paused, and comes to rest", async ({ page }) => {
   await open(page);
   await play(page).click();
-  await expect(says(page)).toHaveText("A gets the lock on a lease of 5 s, and token 33.");
+  await expect(says(page)).toHaveText("A gets the lock. Its lease lasts 5 s.");
   await page.getByRole("button", { name: "Pause" }).click();
   await expect(play(page)).toBeVisible();
   await page.getByRole("button", { name: "Skip to the end" }).click();
@@ -207,8 +187,8 @@ test("a reader who wants no motion gets a series of still pictures", async ({ pa
   await page.emulateMedia({ reducedMotion: "reduce" });
   await open(page);
   await play(page).click();
-  await expect(says(page)).toHaveText(/^Programs A and B save to the same file/);
-  await expect(says(page)).toHaveText("A gets the lock on a lease of 5 s, and token 33.");
+  await expect(says(page)).toHaveText(/^Each client reads the file/);
+  await expect(says(page)).toHaveText("A gets the lock. Its lease lasts 5 s.");
 });
 
 test("words of the sentence are controls, and the address follows", { tag: "@smoke" }, async ({ page }) => {
@@ -451,15 +431,6 @@ test("the run can be put into another page, and looks there as in the preview", 
   await expect(snippet).toHaveValue(/^<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/);
   await page.getByRole("combobox", { name: "For", exact: true }).selectOption("Hugo");
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
-});
-
-test("a question on the page stops the run, and hides what would tell the answer", async ({ page }) => {
-  await open(page, "quiz=stored");
-  await expect(says(page)).toHaveText("What will be stored?");
-  await expect(page.locator(".log")).toBeHidden();
-  await page.getByRole("button", { name: "A’s data" }).click();
-  await expect(page.locator(".why")).toContainText("You were right.", { timeout: 20_000 });
-  await expect(page.locator(".quiet")).toBeVisible();
 });
 
 test("published links work without complaints, with their comparison and their moment", async ({ page }) => {

@@ -169,7 +169,8 @@ proptest! {
         quiz in proptest::option::of(quizzes()),
         ask in proptest::option::of(questions()),
     ) {
-        let view = View { embed, theme, t, controls, quiz, ask, compare: None };
+        let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
+let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible };
         let query = Query { params: *setup.params(), view };
         let (again, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());

@@ -33,6 +33,8 @@ const LINKS: &[&str] = &[
     "t=3.5&theme=dark&controls=pause,service:locked,steps&quiz=holder~5",
     "compare=storage:fencing",
     "ask=map:lease.work",
+    "present=on",
+    "exercise=7&service=redis&scenario=normal&impossible=on",
 ];
 
 /// What a link means: each key that is not at its default, and how the run ends. For the empty

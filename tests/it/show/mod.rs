@@ -3,6 +3,7 @@
 mod corners;
 mod exports;
 mod goldens;
+mod lesson;
 mod picture;
 mod sentences;
 mod verdict;

@@ -8,7 +8,8 @@ use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
 use super::{generated, links};
 
 /// What the sentences around each link of the article claim.
-const CLAIMS: [(&str, &str, OutcomeClass); 21] = [
+const CLAIMS: [(&str, &str, OutcomeClass); 22] = [
+    ("scenario=failover", "from B", OutcomeClass::Safe),
     ("", "from A", OutcomeClass::Corrupted),
     ("pause=3", "from B", OutcomeClass::Safe),
     ("scenario=delay", "from A", OutcomeClass::Corrupted),

@@ -26,11 +26,11 @@ fn the_element_knows_which_runs_have_pictures() {
     let with_tokens: Vec<&str> =
         ServiceKind::ALL.iter().map(|service| service.word()).filter(has_tokens).collect();
     assert_eq!(between(SCRIPTS[0], r"/^(\w+-any|(", ")-fencing)$/.test("), with_tokens.join("|"));
-    // These keys make no difference to a picture. The three others hide it or lead to another page.
+    // These keys make no difference to a picture. The others hide it or lead to another page.
     let of_view = KEYS.iter().filter(|key| !key.is_of_run());
     let harmless = of_view
         .map(|key| key.name)
-        .filter(|name| ![EMBED.name, QUIZ.name, ASK.name].contains(name));
+        .filter(|name| ![EMBED.name, QUIZ.name, ASK.name, "exercise"].contains(name));
     let drawn: BTreeSet<&str> =
         ["service", "scenario", "storage"].into_iter().chain(harmless).collect();
     let keys = between(SCRIPTS[0], "const DRAWN = [", "];").split(", ");

@@ -232,6 +232,8 @@ fn longest_query(service: ServiceKind, storage: Policy) -> Query {
             (key.set)(&mut that, long_value(key, Some(value)));
         }
     }
+    // The page never prints an exercise together with a second run.
+    (this.view.exercise, this.view.impossible) = (0, false);
     this.params.service = ServiceKind::Redlock;
     this.params.scenario = Scenario::Failover;
     that.params = Params { service, storage, scenario: Scenario::Custom, ..that.params };

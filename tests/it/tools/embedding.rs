@@ -75,9 +75,10 @@ fn an_iframe_is_lazy_and_has_a_title_and_room_for_its_run() {
 
 #[cfg(feature = "ssr")]
 #[test]
-fn a_usual_run_is_at_most_420_px_high() {
+fn a_usual_run_is_at_most_420_px_high_unless_five_servers_need_lanes() {
     for (name, preset) in lock_simulator::site::presets() {
-        assert_eq!(height(&preset), 420, "{name}");
+        let has_lanes = ["redlock-clock-jump", "redlock-failover"].contains(&name.as_str());
+        assert_eq!(height(&preset), if has_lanes { 480 } else { 420 }, "{name}");
     }
 }
 

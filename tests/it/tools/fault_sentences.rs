@@ -20,7 +20,7 @@ fn the_fault_of_a_scenario_is_a_sentence_that_can_be_changed() {
     let times = times("pause=8");
     let said = sentence(&times, 0).expect("A freezes");
     assert_eq!((said.who, said.length), (Node::Client(ClientId::A), Some(Duration::from_secs(8))));
-    assert_eq!(what_happens(said.who, times.setup())[said.what], "freezes");
+    assert_eq!(what_happens(said.who, &times)[said.what], "freezes");
     let length = reworded(&times, 0, Word::Length(Duration::from_secs(3)));
     assert_eq!(list(&length), "pause:A:work~0.25:3");
     let at = reworded(&times, 0, Word::At(Time::from_micros(2_000_000)));
@@ -47,11 +47,10 @@ fn a_fault_that_never_begins_can_be_moved_to_a_time_at_which_it_does() {
 fn every_word_that_is_offered_leads_to_a_fault_that_says_so() {
     for link in ["", "service=redis", "service=redlock", "service=zookeeper", "service=chubby"] {
         let times = times(&[link, "&scenario=custom&faults=pause:A:0.3:8"].concat());
-        let setup = times.setup();
-        for who in victims(setup) {
+        for who in victims(&times) {
             let theirs =
                 FaultTimes::of(Setup::new(reworded(&times, 0, Word::Who(who))).expect("a run"));
-            let offered = what_happens(who, setup);
+            let offered = what_happens(who, &times);
             assert!(!offered.is_empty(), "{link}: {who:?}");
             for what in 0..offered.len() {
                 let params = reworded(&theirs, 0, Word::What(what));

@@ -1,0 +1,87 @@
+//! Grades the answer in the address, and shows the result.
+
+use leptos::prelude::*;
+
+use crate::app::background::{Background, Bar, Task, TaskState};
+use crate::app::caption::PlayButton;
+use crate::app::page::Page;
+use crate::course::{Exercise, Grade, Grading};
+use crate::link::Query;
+
+type Answer = (&'static Exercise, Query);
+
+/// A grading, with the answer that it is about.
+impl Task for (Answer, Grading) {
+    type Input = Answer;
+
+    fn begin(answer: &Answer) -> Self {
+        (*answer, Grading::new(answer.0, &answer.1))
+    }
+
+    fn advance(&mut self, steps: u64) -> bool {
+        self.1.advance(steps)
+    }
+
+    fn progress(&self) -> f64 {
+        self.1.progress()
+    }
+}
+
+/// The grade of the answer in the address.
+#[derive(Clone, Copy)]
+pub struct Grader {
+    /// `None` while a search is under way.
+    pub grade: Memo<Option<Grade>>,
+    search: RwSignal<TaskState>,
+}
+
+impl Grader {
+    /// Follows the address, and puts the attack on a defence into the picture.
+    pub fn new(page: Page) -> Grader {
+        let answer = Memo::new(move |_| {
+            let query = page.query.get();
+            Some((Exercise::numbered(query.view.exercise).ok()?, query))
+        });
+        // Most answers need no search. Their grade keeps up with a drag.
+        let at_once = Memo::new(move |_| {
+            answer.get().and_then(|(exercise, link)| Grading::new(exercise, &link).grade())
+        });
+        let needs_search = Signal::derive(move || at_once.read().is_none());
+        let work = Background::<(Answer, Grading)>::new(answer.into(), needs_search);
+        let grade = Memo::new(move |_| {
+            let answer = answer.get()?;
+            at_once.get().or_else(|| {
+                work.with(|(about, grading)| grading.grade().filter(|_| *about == answer))?
+            })
+        });
+        Effect::new(move || page.attack.set(grade.get().and_then(|grade| grade.attack)));
+        Grader { grade, search: work.state }
+    }
+
+    pub fn is_solved(self) -> bool {
+        self.grade.read().as_ref().is_some_and(|grade| grade.is_solved)
+    }
+}
+
+/// The grade, or the caption while the run plays.
+#[component]
+pub fn ResultStrip(page: Page, grader: Grader, children: Children) -> impl IntoView {
+    let says = Memo::new(move |_| match (&page.sight.get().moment, grader.grade.get()) {
+        (Some(moment), _) => (moment.caption.clone(), String::new()),
+        (None, Some(grade)) => (grade.title, grade.reason),
+        (None, None) => ("The search attacks the lock …".into(), String::new()),
+    });
+    view! {
+        <div class="strip">
+            <PlayButton page />
+            <div class="say" aria-live="polite">
+                <p class="cap">{move || says.get().0}</p>
+                <p class="why">{move || says.get().1}</p>
+                <Show when=move || grader.grade.read().is_none()>
+                    <Bar state=grader.search label="How much is searched" />
+                </Show>
+            </div>
+            {children()}
+        </div>
+    }
+}

@@ -1,0 +1,154 @@
+//! The exercises. `docs/teaching.md` has a solution for each, and the tests grade those.
+
+use super::Exercise;
+use super::Goal::{Break, Defend, ShortestLease};
+use crate::explore::search::SearchedFault::{
+    Back, Crash, Delay, Failover, Jump, Lose, Partition, Pause, Restart, Split,
+};
+use crate::explore::search::Violation::{LeaseOverlap, LostUpdate};
+use crate::explore::search::{Bounds, Kinds, SearchedFault, Violation};
+use crate::link::schema::{LEASE, MARK, STORAGE};
+
+/// Listed here, so that a new default of the search does not change anybody's homework.
+const COMMON: &[SearchedFault] = &[Pause, Crash, Delay, Partition, Jump, Restart, Failover];
+
+const fn bounds(violation: Violation, max_faults: u8, kinds: &[SearchedFault]) -> Bounds {
+    Bounds { violation, max_faults, kinds: Kinds::of(kinds) }
+}
+
+/// All exercises. Links name them by their place, from 1, so new ones go at the end.
+pub static EXERCISES: &[Exercise] = &[
+    Exercise {
+        title: "Lose data",
+        task: "A and B each add a line to a file, under a lease of 5\u{a0}s. Change A’s freeze so that a line gets lost.",
+        start: "scenario=custom&faults=pause:A:work~0.25:1",
+        keys: &[],
+        goal: Break(bounds(LostUpdate, 1, &[Pause])),
+        hints: &[
+            "B waits as long as A has the lock. What ends A’s lock while A is frozen?",
+            "Let A stay frozen until well after its lease has ended.",
+        ],
+        lesson: "A lease ends whether or not its holder notices. Then two clients can read the same old file.",
+    },
+    Exercise {
+        title: "Beat the check",
+        task: "Now each client checks its lease before it writes, and stops if the lease is over. Lose data anyway, with one freeze.",
+        start: "check=on&obey=on&scenario=custom&faults=pause:A:work~0.25:8",
+        keys: &[],
+        goal: Break(bounds(LostUpdate, 1, &[Pause])),
+        hints: &[
+            "The check and the write are two steps.",
+            "Change when the freeze begins. Open the list that says “at”, and look for a moment after the check.",
+        ],
+        lesson: "A client can freeze right after any check. No check in the client closes that gap.",
+    },
+    Exercise {
+        title: "Nobody freezes",
+        task: "The lock is a key in Redis, with a lease of 5\u{a0}s. Lose data with one fault that is not a freeze.",
+        start: "service=redis&scenario=normal",
+        keys: &[],
+        goal: Break(bounds(
+            LostUpdate,
+            1,
+            &[Crash, Delay, Partition, Jump, Restart, Failover, Lose, Back, Split],
+        )),
+        hints: &[
+            "A can do everything in time, and its write can still arrive late.",
+            "Hold up A’s data on its way, for longer than the lease.",
+        ],
+        lesson: "Healthy clients are not enough. The network and the lock service can break the lock too.",
+    },
+    Exercise {
+        title: "The shortest lease",
+        task: "A works for 40\u{a0}s, and renews its etcd lease after each third of it. Find the shortest lease that keeps the lock through any freeze of 12\u{a0}s.",
+        start: "scenario=normal&pause=12&work=40",
+        keys: &[&LEASE],
+        goal: ShortestLease,
+        hints: &[
+            "The worst freeze begins just before a renewal. How much of the lease is left then?",
+            "Two thirds of the lease must be more than 12\u{a0}s. etcd grants whole seconds.",
+        ],
+        lesson: "With renewal after each third, only two thirds of a lease are certain. A longer lease also means a longer wait after a crash.",
+    },
+    Exercise {
+        title: "Break the fence",
+        task: "The storage checks fencing tokens. Make it lose data with one freeze.",
+        start: "storage=fencing&scenario=custom&faults=pause:A:work~0.25:8",
+        keys: &[],
+        goal: Break(bounds(LostUpdate, 1, &[Pause])),
+        hints: &[
+            "The storage refuses 33 only after it has seen 34. When does it first see 34?",
+            "A must save after B has read, but before B saves. Try a freeze a little longer than the lease.",
+        ],
+        lesson: "A token on writes keeps the writes in order. It does not stop an old holder from writing after the new one has read.",
+    },
+    Exercise {
+        title: "Mend the fence",
+        task: "Now you defend. A search attacks your lock with up to two faults. Set up the storage so that no data is lost.",
+        start: "scenario=normal&storage=fencing",
+        keys: &[&STORAGE, &MARK],
+        goal: Defend(bounds(LostUpdate, 2, COMMON)),
+        hints: &[
+            "In the attack, one client saves between the other’s read and write.",
+            "The storage could learn the new token sooner. Or it could notice that the file has changed since the read.",
+        ],
+        lesson: "The check must cover the whole time from read to write. Tokens on reads do that, and so do versions.",
+    },
+    Exercise {
+        title: "Two holders with Redis",
+        task: "Redis has a replica that lags a little behind. With one fault, give A and B a valid lease at the same time.",
+        start: "service=redis&scenario=normal",
+        keys: &[],
+        goal: Break(bounds(
+            LeaseOverlap,
+            1,
+            &[Pause, Crash, Delay, Partition, Jump, Restart, Failover, Split],
+        )),
+        hints: &[
+            "A freeze does not help: it lets A’s lease run out. Redis has to lose the key early.",
+            "Let the lock service fail as soon as A has the lock, before the replica knows of it.",
+        ],
+        lesson: "A lock is only as reliable as its server’s memory and clock. If the key goes early, nobody tells the holder.",
+    },
+    Exercise {
+        title: "Two holders with Redlock",
+        task: "Redlock has three servers here, and a client needs two of them. With up to two faults, give A and B a valid lease at the same time.",
+        start: "service=redlock&scenario=normal&nodes=3",
+        keys: &[],
+        goal: Break(bounds(LeaseOverlap, 2, COMMON)),
+        hints: &[
+            "B needs two servers without A’s key, while A still works. A is done after 0.6\u{a0}s.",
+            "One server may never get A’s key. Another one may forget it.",
+            "Cut A off from server 1 at 0\u{a0}s. Let server 2 die at 0.1\u{a0}s, for only 0.1\u{a0}s.",
+        ],
+        lesson: "Two majorities always share a server. This helps only if that server still has the first key.",
+    },
+    Exercise {
+        title: "Two holders with etcd",
+        task: "Now the lock is in etcd. With up to two faults, give A and B a valid lease at the same time.",
+        start: "scenario=normal",
+        keys: &[],
+        goal: Break(bounds(LeaseOverlap, 2, COMMON)),
+        hints: &[
+            "Try what worked with Redis. What does etcd’s new leader know?",
+            "A majority stores each grant on disk, and leases use a clock that cannot jump. Not every task has a solution.",
+        ],
+        lesson: "Consensus keeps the lock through a failover. A client can still work on after its lease, so the storage must still check.",
+    },
+    Exercise {
+        title: "A counter as the token",
+        task: "A counter in Redis gives out fencing tokens. The storage checks them on reads and writes. Lose data with one fault.",
+        start: "service=redis&scenario=normal&storage=fencing&mark=on&token=incr",
+        keys: &[],
+        goal: Break(bounds(
+            LostUpdate,
+            1,
+            &[Pause, Crash, Delay, Partition, Jump, Restart, Failover, Split],
+        )),
+        hints: &[
+            "The storage accepts the same token twice. Can two clients get the same one?",
+            "The counter is kept with the lock. Let the lock service fail as soon as A has the lock.",
+        ],
+        lesson: "Fencing needs tokens that never repeat. A counter that can forget does not give such tokens.",
+    },
+];

@@ -1,0 +1,168 @@
+//! Judges an answer to an exercise.
+
+use super::{Exercise, Goal};
+use crate::explore::limits::{ASSUMPTIONS, Report, worst_freeze};
+use crate::explore::search::{Bounds, Search, SearchAnswer, SearchSummary, Violation, runs};
+use crate::link::Query;
+use crate::show::phrases::seconds;
+use crate::show::words::capital;
+use crate::show::{Run, verdict};
+use crate::sim::{FaultList, Params, Setup};
+
+/// The result of an answer.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Grade {
+    /// Whether the answer is right.
+    pub is_solved: bool,
+    /// The result in a few words.
+    pub title: String,
+    /// Why.
+    pub reason: String,
+    /// How far the search went, if the result rests on its finding nothing.
+    pub bounds: Option<String>,
+    /// The strongest attack on a defence, to show in place of the answer's own run.
+    pub attack: Option<Params>,
+}
+
+impl Grade {
+    fn new(is_solved: bool, title: &str, reason: String) -> Grade {
+        let title = format!("{} {title}", if is_solved { "Solved." } else { "Not yet." });
+        Grade { is_solved, title, reason, ..Grade::default() }
+    }
+}
+
+/// A grade in the making. Some need a search of a million runs, so it advances in steps.
+pub enum Grading {
+    /// It is over.
+    Done(Box<Grade>),
+    /// The answer is right if this search finds nothing.
+    Searching {
+        /// The goal of the exercise.
+        goal: Goal,
+        /// The run that faults are added to.
+        setup: Box<Setup>,
+        /// The search.
+        search: Box<Search>,
+    },
+}
+
+impl Grading {
+    /// Begins to grade a link.
+    pub fn new(exercise: &Exercise, link: &Query) -> Grading {
+        let (answer, goal) = (exercise.open(*link), exercise.goal);
+        if let Some(rule) = exercise.broken_rule(&answer) {
+            return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
+        }
+        let setup = answer.setup();
+        let search = |setup: Setup, bounds| Grading::Searching {
+            goal,
+            search: Search::new(&setup, bounds).into(),
+            setup: setup.into(),
+        };
+        match goal {
+            Goal::Break(bounds) if answer.view.impossible => {
+                let faults = FaultList::default();
+                search(Query::from(Params { faults, ..setup.as_custom() }).setup(), bounds)
+            }
+            Goal::Break(bounds) => Grading::Done(of_attack(setup, bounds).into()),
+            Goal::Defend(bounds) => search(setup, bounds),
+            Goal::ShortestLease => Grading::Done(of_lease(&setup).into()),
+        }
+    }
+
+    /// Goes on for about so many steps of runs. Returns whether there is more to do.
+    pub fn advance(&mut self, steps: u64) -> bool {
+        match self {
+            Grading::Done(_) => false,
+            Grading::Searching { goal, setup, search } => {
+                if search.advance(steps) {
+                    return true;
+                }
+                *self = Grading::Done(of_search(*goal, setup, search).into());
+                false
+            }
+        }
+    }
+
+    /// How much is done, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        match self {
+            Grading::Done(_) => 1.0,
+            Grading::Searching { search, .. } => search.progress().part,
+        }
+    }
+
+    /// The grade, once there is nothing more to do.
+    pub fn grade(&self) -> Option<Grade> {
+        match self {
+            Grading::Done(grade) => Some(grade.as_ref().clone()),
+            Grading::Searching { .. } => None,
+        }
+    }
+
+    /// Goes on to the end.
+    pub fn finish(mut self) -> Grade {
+        while self.advance(100_000) {}
+        self.grade().unwrap_or_default()
+    }
+}
+
+fn of_attack(setup: Setup, Bounds { violation, .. }: Bounds) -> Grade {
+    let run = Run::of(setup);
+    let (is_solved, verdict) = (violation.is_in(&run.trace.outcome), verdict(&run));
+    if violation != Violation::LeaseOverlap {
+        return Grade::new(is_solved, &verdict.title, verdict.reason);
+    }
+    // Lost data would head the verdict, and is not what was asked for.
+    let title =
+        if is_solved { "Two leases are valid at once." } else { "No two valid leases overlap." };
+    Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
+}
+
+fn of_search(goal: Goal, setup: &Setup, search: &Search) -> Grade {
+    let found = search.findings();
+    let summary = SearchSummary::new(setup, &search.bounds(), &found);
+    let is_claim = matches!(goal, Goal::Break(_));
+    if found.answer() == SearchAnswer::No {
+        let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
+        let (tried, violation) = (runs(found.runs), search.bounds().violation.in_words());
+        let reason = format!("The search tried {tried}. It found none in which {violation}.");
+        return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
+    }
+    match found.counterexample {
+        // The run would give the solution away.
+        Some(_) if is_claim => {
+            Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
+        }
+        Some(attack) => {
+            let verdict = verdict(&Run::of(Query::from(attack).setup()));
+            let reason = format!("{} {}", verdict.title, verdict.reason);
+            Grade {
+                attack: Some(attack),
+                ..Grade::new(false, "This run beats your defence.", reason)
+            }
+        }
+        None => Grade::new(false, "The search has no answer.", capital(&summary.words)),
+    }
+}
+
+fn of_lease(setup: &Setup) -> Grade {
+    let report = Report::of(setup);
+    let (lease, freeze) = (seconds(report.own.lease), seconds(report.freeze));
+    let holds =
+        format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
+    let grade = if !report.own.survives(report.freeze) {
+        let reason = format!(
+            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock."
+        );
+        Grade::new(false, "This run beats your lease.", reason)
+    } else if report.fitting.is_some_and(|shortest| shortest.lease < report.own.lease) {
+        Grade::new(false, "A shorter lease holds too.", holds)
+    } else {
+        Grade {
+            bounds: Some(ASSUMPTIONS.into()),
+            ..Grade::new(true, "No shorter lease holds.", holds)
+        }
+    };
+    Grade { attack: Some(worst_freeze(setup)), ..grade }
+}

@@ -1,0 +1,103 @@
+//! Exercises: break this lock, or mend it.
+//!
+//! An [`Exercise`] is data. An answer is a link, and a [`Grading`] judges it by running it. No
+//! solution is stored, so every valid one counts.
+
+mod exercises;
+mod grading;
+
+pub use exercises::EXERCISES;
+pub use grading::{Grade, Grading};
+
+use crate::explore::search::{Bounds, SearchedFault};
+use crate::link::{KEYS, Key, Query, faults, schema};
+use crate::show::phrases::number;
+use crate::show::words::list;
+use crate::sim::{ClientId, Params};
+
+/// One task.
+#[derive(PartialEq, Debug)]
+pub struct Exercise {
+    /// A few words for a heading.
+    pub title: &'static str,
+    /// The lock, and what to do with it.
+    pub task: &'static str,
+    /// The query of the run that students begin with. Never that of the default run.
+    pub start: &'static str,
+    /// The settings that they may change. The goal says whether they may change faults.
+    pub keys: &'static [&'static Key],
+    /// What counts as solved.
+    pub goal: Goal,
+    /// From a nudge to nearly the solution.
+    pub hints: &'static [&'static str],
+    /// What it teaches, shown once it is solved. It must be true for every solution.
+    pub lesson: &'static str,
+}
+
+/// What counts as solved.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Goal {
+    /// Cause the violation with faults within the bounds, or rightly say that this is impossible.
+    Break(Bounds),
+    /// Choose settings for which a search within the bounds finds nothing.
+    Defend(Bounds),
+    /// Find the shortest lease that keeps the lock through any freeze as long as `pause`.
+    ShortestLease,
+}
+
+impl Exercise {
+    /// The exercise with a number, from 1.
+    ///
+    /// # Errors
+    ///
+    /// Names the number, and those that there are.
+    pub fn numbered(number: u8) -> Result<&'static Exercise, String> {
+        let last = EXERCISES.len();
+        match usize::from(number).checked_sub(1) {
+            None => Err(format!("The link names no exercise. It needs exercise=1 to {last}.")),
+            Some(index) => EXERCISES
+                .get(index)
+                .ok_or_else(|| format!("exercise={number} is not possible: it takes 1 to {last}.")),
+        }
+    }
+
+    /// The same link, but with the start as its run if it has no run of its own.
+    pub fn open(&self, link: Query) -> Query {
+        let is_bare = link.params == Params::default();
+        Query {
+            params: if is_bare { Query::parse(self.start).0.params } else { link.params },
+            ..link
+        }
+    }
+
+    /// Why a link is no answer, if it changes something that is locked.
+    pub fn broken_rule(&self, answer: &Query) -> Option<String> {
+        let (start, setup) = (Query::parse(self.start).0.setup(), answer.setup());
+        // A scenario is only a short way to write faults.
+        let [locked, given] = [start, setup].map(|it| Query::from(it.as_custom()));
+        let is_free = |key: &'static Key| {
+            self.keys.contains(&key)
+                || *key == schema::JOB && start.job(ClientId::A) == setup.job(ClientId::A)
+                || matches!(self.goal, Goal::Break(_))
+                    && (*key == schema::FAULTS || !(key.matters)(&locked.params))
+        };
+        let is_changed =
+            |key: &&&'static Key| !is_free(key) && (key.get)(&locked) != (key.get)(&given);
+        if let Some(key) = KEYS.iter().find(is_changed) {
+            let [locked, given] = [locked, given].map(|it| key.kind.print((key.get)(&it)));
+            let locked = if locked.is_empty() { "none" } else { &locked };
+            return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
+        }
+        let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
+        let all = setup.faults();
+        if let Some(fault) = all.iter().find(|it| !kinds.contains(SearchedFault::of(&it.kind))) {
+            let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
+            let (fault, allowed) = (faults::print_fault(fault), list(&allowed));
+            return Some(format!("faults={fault}: this exercise allows only {allowed}."));
+        }
+        (all.len() > max_faults.into()).then(|| {
+            let (given, most) = (number(all.len()), number(max_faults.into()));
+            format!("The link has {given} faults. This exercise allows {most}.")
+        })
+    }
+}

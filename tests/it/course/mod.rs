@@ -1,0 +1,118 @@
+//! The exercises, and the lecture of `docs/teaching.md`.
+
+use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
+use lock_simulator::link::Query;
+use lock_simulator::sim::{Ended, EventKind, Outcome};
+
+use crate::support::{A, has, linked, run, said};
+
+const TEACHING: &str = include_str!("../../../docs/teaching.md");
+
+fn grade(link: &str) -> Grade {
+    let (query, notices) = Query::parse(link);
+    assert_eq!(notices, [], "{link}");
+    Grading::new(Exercise::numbered(query.view.exercise).expect("it exists"), &query).finish()
+}
+
+fn solutions() -> Vec<&'static str> {
+    TEACHING.split('`').filter_map(|code| code.strip_prefix("exercises.html?")).collect()
+}
+
+#[test]
+fn every_start_keeps_the_rules_and_fails() {
+    for (number, exercise) in (1..).zip(EXERCISES) {
+        assert_ne!(Query::parse(exercise.start).0, Query::default());
+        assert_eq!(exercise.broken_rule(&Query::parse(exercise.start).0), None);
+        let start = grade(&format!("exercise={number}&{}", exercise.start));
+        assert!(!start.is_solved, "{number}: {start:?}");
+        assert_eq!(grade(&format!("exercise={number}")), start);
+    }
+}
+
+#[test]
+fn every_exercise_has_a_published_solution_that_passes_and_a_search_names_its_bounds() {
+    assert_eq!(solutions().len(), EXERCISES.len());
+    for ((number, exercise), link) in (1..).zip(EXERCISES).zip(solutions()) {
+        assert!(link.starts_with(&format!("exercise={number}&")), "{link}");
+        let grade = grade(link);
+        assert!(grade.is_solved, "{link}: {grade:?}");
+        let is_attack = matches!(exercise.goal, Goal::Break(_)) && !link.contains("impossible");
+        assert_eq!(grade.bounds.is_none(), is_attack, "{link}");
+    }
+}
+
+#[test]
+fn a_solution_that_changes_something_locked_fails_and_is_told_what() {
+    for link in solutions() {
+        for change in ["latency=21", "clients=3", "jitter=1"] {
+            let grade = grade(&format!("{link}&{change}"));
+            assert!(!grade.is_solved && grade.reason.starts_with(change), "{link}: {grade:?}");
+        }
+    }
+    for (link, rule) in [
+        ("exercise=5&pause=9", "storage=any: this exercise locks storage at fencing."),
+        ("exercise=3&service=redis", "allows only crash, delay"),
+        ("exercise=3&service=redis&scenario=overrun", "locks job"),
+        ("exercise=1&scenario=custom&faults=pause:A:0.3:8,pause:B:9:1", "allows one."),
+        ("exercise=4&scenario=normal&work=40&pause=3", "locks pause at 12"),
+        ("exercise=6&storage=fencing&scenario=custom&faults=crash:B:0", "locks faults at none"),
+        ("exercise=7&scenario=normal&impossible=on", "locks service at redis"),
+    ] {
+        let grade = grade(link);
+        assert!(!grade.is_solved && grade.reason.contains(rule), "{link}: {grade:?}");
+    }
+}
+
+#[test]
+fn other_valid_solutions_count_however_their_link_is_written() {
+    for link in [
+        "exercise=1&pause=20",
+        "exercise=2&scenario=check-pause&check=on&obey=on",
+        "exercise=3&service=redis&scenario=delay",
+        "exercise=3&service=redis&scenario=clock-jump",
+        "exercise=4&scenario=normal&work=40&pause=12&lease=18.5",
+        "exercise=5&storage=fencing&pause=5.3&theme=dark",
+        "exercise=6&scenario=normal&storage=conditional",
+        "exercise=7&service=redis&scenario=failover",
+        "exercise=8&service=redlock&nodes=3&scenario=clock-jump",
+    ] {
+        let grade = grade(link);
+        assert!(grade.is_solved, "{link}: {grade:?}");
+    }
+}
+
+#[test]
+fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away() {
+    for ((number, exercise), link) in (1..).zip(EXERCISES).zip(solutions()) {
+        if matches!(exercise.goal, Goal::Break(_)) && !link.contains("impossible") {
+            let grade = grade(&format!("exercise={number}&impossible=on"));
+            assert_eq!(
+                (grade.title.as_str(), grade.attack),
+                ("Not yet. It can be done.", None),
+                "{number}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
+    let attack = grade("exercise=6").attack.expect("it is beaten");
+    assert!(Outcome::of(Query::from(attack).setup()).lost_updates > 0);
+    for lease in 2..=25 {
+        let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
+        let trace = run(grade.attack.expect("it is attacked"));
+        let is_beaten = has(&trace, |it| it == EventKind::Ended { client: A, why: Ended::Expired });
+        assert_eq!((is_beaten, grade.is_solved), (lease < 19, lease == 19), "{lease}");
+    }
+}
+
+#[test]
+fn every_run_of_the_lecture_ends_as_the_notes_say() {
+    let rows: Vec<&str> = TEACHING.lines().filter(|line| line.contains("| `?")).collect();
+    assert!(rows.len() > 8);
+    for row in rows {
+        let cells: Vec<&str> = row.split('|').map(|it| it.trim_matches([' ', '`'])).collect();
+        assert!(said(&linked(cells[2])).starts_with(cells[4]), "{row}");
+    }
+}
