@@ -4,10 +4,10 @@ mod beginning;
 
 pub use beginning::Beginning;
 
-use super::bounds::{Bounds, Violation};
 use super::injected::{InjectedFault, Size, extent};
 use super::monitor::{Clients, Monitor, Status};
 use super::symmetry::{Servers, server_of};
+use super::{Bounds, Violation};
 use crate::sim::{
     Anchor, ClientId, Duration, Ending, Fault, FaultKind, Node, Setup, Start, Time, Workload, World,
 };

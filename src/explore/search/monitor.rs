@@ -1,6 +1,6 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
-use super::bounds::Violation;
+use super::Violation;
 use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params, Unlock, Workload};
 
 /// Some clients.

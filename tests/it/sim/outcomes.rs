@@ -22,15 +22,18 @@ fn expected(
     storage: Policy,
 ) -> (Option<ClientId>, OutcomeClass) {
     use Scenario::{
-        CheckPause, ClockJump, Crash, Custom, Delay, Failover, Normal, Overrun, Partition, Pause, Stop, Late, Hang, Outage, Revoke,
+        CheckPause, ClockJump, Crash, Custom, Delay, Failover, Hang, Late, Normal, Outage, Overrun,
+        Partition, Pause, Revoke, Stop,
     };
     match (scenario, storage) {
         (Normal | Crash | Custom | Stop | Late, _) => (Some(B), OutcomeClass::Safe),
-// Their libraries renew for work that hangs.
-(Hang, _) if with_tokens().contains(&service) => (None, OutcomeClass::Stuck),
-// B's library takes its session for lost. Only Chubby's waits for long enough.
-(Outage, _) if matches!(service, ServiceKind::Etcd | ServiceKind::ZooKeeper) => (Some(A), OutcomeClass::Stuck),
-(Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
+        // Their libraries renew for work that hangs.
+        (Hang, _) if with_tokens().contains(&service) => (None, OutcomeClass::Stuck),
+        // B's library takes its session for lost. Only Chubby's waits for long enough.
+        (Outage, _) if matches!(service, ServiceKind::Etcd | ServiceKind::ZooKeeper) => {
+            (Some(A), OutcomeClass::Stuck)
+        }
+        (Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
         // Their libraries renew the lease while A works, so B waits.
         (Overrun, _) if with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),
         (Pause | CheckPause | Overrun | Delay | Partition, Policy::Any) => {
@@ -74,7 +77,11 @@ fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
             let outcome = run(Params { scenario, ..base }).outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
                 && with_values().contains(&base.service);
-            assert_eq!(!outcome.lease_overlap.is_zero(), services_fault || scenario == Scenario::Revoke, "{scenario:?} {base:?}");
+            assert_eq!(
+                !outcome.lease_overlap.is_zero(),
+                services_fault || scenario == Scenario::Revoke,
+                "{scenario:?} {base:?}"
+            );
         }
     }
 }
@@ -277,8 +284,14 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
         (Node::Client(client), EventKind::Acquired { token: None, value: None, until: at(9_000) })
     };
     let accepted = |client, version| {
-        let write =
-            Write { client, token: None, value: None, base: Version::default(), sent: Time::ZERO, period: None };
+        let write = Write {
+            client,
+            token: None,
+            value: None,
+            base: Version::default(),
+            sent: Time::ZERO,
+            period: None,
+        };
         (Node::Storage, EventKind::WriteAccepted { write, version })
     };
     let version = Version::default().next();

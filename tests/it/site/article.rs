@@ -8,7 +8,33 @@ use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
 use super::{generated, links};
 
 /// What the sentences around each link of the article claim.
-const CLAIMS: [(&str, &str, OutcomeClass); 21] = [
+const CLAIMS: [(&str, &str, OutcomeClass); 31] = [
+    (
+        "service=redis&workload=cron&scenario=late&lease=30&pause=2",
+        "from B",
+        OutcomeClass::Duplicated,
+    ),
+    (
+        "service=redis&workload=cron&scenario=late&lease=30&pause=2&hold=10",
+        "from A",
+        OutcomeClass::Safe,
+    ),
+    (
+        "service=redis&workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
+        "from A",
+        OutcomeClass::Protected,
+    ),
+    (
+        "service=redis&workload=cron&scenario=crash&lease=24h&every=10m",
+        "from B",
+        OutcomeClass::Interrupted,
+    ),
+    ("service=redis&scenario=crash&lease=none", "empty", OutcomeClass::Stuck),
+    ("scenario=hang", "empty", OutcomeClass::Stuck),
+    ("workload=leader&scenario=outage&lease=15&deadline=2", "from B", OutcomeClass::Interrupted),
+    ("workload=leader&scenario=outage&lease=15&deadline=10", "from A", OutcomeClass::Safe),
+    ("workload=leader&scenario=crash&lease=15", "from B", OutcomeClass::Safe),
+    ("scenario=failover", "from B", OutcomeClass::Safe),
     ("", "from A", OutcomeClass::Corrupted),
     ("pause=3", "from B", OutcomeClass::Safe),
     ("scenario=delay", "from A", OutcomeClass::Corrupted),

@@ -101,7 +101,8 @@ impl Schedules {
     fn is_good(&self, state: &State) -> bool {
         if state.world.next_at().is_some() {
             // Only the end of a run shows that it is stuck.
-return self.bounds.violation == Violation::Stuck || !self.bounds.violation.is_in(state.judge.so_far());
+            return self.bounds.violation == Violation::Stuck
+                || !self.bounds.violation.is_in(state.judge.so_far());
         }
         let end = state.world.end();
         let outcome: Outcome = state.judge.clone().conclude(end);

@@ -185,7 +185,9 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
             Value::Word(free.max_by_key(|word| word.len()).expect("there are several words"))
         }
         Kind::Switch => Value::Switch(taken.unwrap_or(key.default()) == Value::Switch(false)),
-        Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => Value::Length(below(range.end())),
+        Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
+            Value::Length(below(range.end()))
+        }
         Kind::Integer(range) => Value::Number(range.end() - step as u32),
         Kind::Starts => {
             let start = below(limits::START.end());
@@ -232,6 +234,8 @@ fn longest_query(service: ServiceKind, storage: Policy) -> Query {
             (key.set)(&mut that, long_value(key, Some(value)));
         }
     }
+    // The page never prints an exercise together with a second run.
+    (this.view.exercise, this.view.impossible) = (0, false);
     this.params.service = ServiceKind::Redlock;
     this.params.scenario = Scenario::Failover;
     that.params = Params { service, storage, scenario: Scenario::Custom, ..that.params };
