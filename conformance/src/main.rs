@@ -8,6 +8,7 @@
     reason = "only the simulator must work without the clock and the network"
 )]
 
+mod black_box;
 mod cells;
 mod claims;
 mod client;
@@ -53,6 +54,8 @@ enum Command {
     All,
     /// Try only the finer points whose sentence has this text, and add the results to the record.
     Points { text: String },
+    /// Run the cases with real client programs three times, and add the results to their record.
+    Clients(black_box::Selection),
     /// Run one link of the page, and compare it with the model.
     Run {
         /// The text after the question mark.
@@ -67,13 +70,14 @@ enum Command {
     Client { number: String, config: String },
 }
 
-/// How often `all` runs each cell.
+/// How often `all` runs each cell, and `clients` each case.
 const REPEAT: u32 = 3;
 
 fn main() -> ExitCode {
     let result = match Arguments::parse().command.unwrap_or(Command::Sample) {
         Command::Sample => blocking(sample()),
         Command::Points { text } => blocking(points(&text)),
+        Command::Clients(selection) => blocking(black_box::run(selection)),
         Command::All => blocking(all()),
         Command::Run { query, repeat: None } => blocking(one(&query)),
         Command::Run { query, repeat: Some(times) } => blocking(repeat(&query, times)),

@@ -1,12 +1,15 @@
 //! Tests the model, and the code that the page recommends, on real services.
 
+use std::path::PathBuf;
+
 use anyhow::{Result, ensure};
 use sha2::{Digest as _, Sha256};
+use which::which;
 use xshell::{Shell, cmd};
 
 use crate::packages::{self, Missing, Package};
 use crate::step::step;
-use crate::{cache, check};
+use crate::{cache, check, tools};
 
 const LOCK_SERVICES: [Package; 4] = [
     ("etcd-server", "etcd"),
@@ -33,6 +36,16 @@ const FOR_SNIPPETS: &[Package] = &[
     ("python3-pip", "pip3"),
 ];
 
+const FOR_CLIENTS: &[Package] = &[
+    ("postgresql", "/usr/lib/postgresql"),
+    ("pgbouncer", "/usr/sbin/pgbouncer"),
+    ("openssl", "openssl"),
+    ("python3-pip", "pip3"),
+];
+
+/// The services whose clients need only seconds for a run, and nothing from conda-forge.
+const QUICK_CLIENTS: [&str; 4] = ["postgres", "shedlock", "redis", "zookeeper"];
+
 fn require_harness(sh: &Shell) -> Result<()> {
     ensure!(
         cfg!(all(target_os = "linux", target_arch = "x86_64")),
@@ -44,28 +57,76 @@ fn require_harness(sh: &Shell) -> Result<()> {
 /// Runs the program in `conformance`. Without arguments, it tries a sample of the table.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     require_harness(sh)?;
-    step("Real lock services", || {
-        Ok(cmd!(sh, "cargo run --quiet --locked --package conformance -- {arguments...}").run()?)
+    let mut harness = cmd!(sh, "cargo run --quiet --locked --package conformance -- {arguments...}");
+    if let [command, rest @ ..] = arguments
+        && command == "clients"
+        && !rest.iter().any(|it| it == "--help" || it == "-h")
+    {
+        packages::require(sh, FOR_CLIENTS)?;
+        harness = harness.env("PYTHONPATH", python_packages(sh)?);
+        if conda_programs(rest).any(|program| which(program).is_err()) {
+            harness = harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
+        }
+    }
+    step("Real lock services", || Ok(harness.run()?))
+}
+
+/// The programs from conda-forge that `clients` needs with these arguments.
+fn conda_programs(arguments: &[String]) -> impl Iterator<Item = &str> {
+    let wants_all = arguments.iter().all(|it| it.starts_with('-'));
+    [("kubernetes", "kube-apiserver"), ("kubernetes", "kube-controller-manager"), ("consul", "consul")]
+        .into_iter()
+        .filter(move |(service, _)| wants_all || arguments.iter().any(|it| it == service))
+        .map(|(_, program)| program)
+}
+
+/// The folder with Kubernetes and Consul. Debian 12 has neither.
+fn conda_packages(sh: &Shell) -> Result<PathBuf> {
+    let packages = ["kubernetes-server=1.34.3", "consul=1.7.3"];
+    cache::installation(&packages.join("-").replace('=', "-"), |root| {
+        ensure!(
+            which("micromamba").is_ok(),
+            Missing(format!(
+                "Kubernetes and Consul are missing. Install micromamba, which needs no root \
+                 (https://mamba.readthedocs.io), or put kube-apiserver, kube-controller-manager and \
+                 consul on the PATH. To leave them out: `cargo xtask conformance clients {}`",
+                QUICK_CLIENTS.join(" ")
+            ))
+        );
+        step("Installing Kubernetes and Consul from conda-forge", || {
+            let options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
+            Ok(cmd!(sh, "micromamba create {options...} --prefix {root} {packages...}").run()?)
+        })
     })
 }
 
-/// Checks the harness itself, and then tries the sample.
+/// Checks the harness itself, and then tries the samples.
 pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
-    crate::tools::require_linters(sh)?;
+    tools::require_linters(sh)?;
     step("Lints and tests of the harness", || {
         check::lint(sh, &["--package", "conformance"])?;
         Ok(cmd!(sh, "cargo test --locked --package conformance").run()?)
     })?;
-    run(sh, &[])
+    run(sh, &[])?;
+    let arguments = ["clients", "--sample"].into_iter().chain(QUICK_CLIENTS);
+    run(sh, &arguments.map(String::from).collect::<Vec<_>>())
 }
 
 /// Runs the code that the page recommends, on real servers and on emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
     packages::require(sh, &[&LOCK_SERVICES, FOR_SNIPPETS].concat())?;
+    let packages = python_packages(sh)?;
+    step("The code that the page recommends", || {
+        Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
+    })
+}
+
+/// The folder with the Python packages of the snippets and of the clients.
+fn python_packages(sh: &Shell) -> Result<PathBuf> {
     let requirements = "tests/snippets/requirements.txt";
     let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
-    let packages = cache::installation(&name, |root| {
+    cache::installation(&name, |root| {
         step("Installing emulators of DynamoDB and S3, and clients", || {
             // pip checks each download against the hash in the index.
             let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
@@ -73,8 +134,17 @@ pub fn test_snippets(sh: &Shell) -> Result<()> {
                 .env("PIP_ROOT_USER_ACTION", "ignore")
                 .run()?)
         })
-    })?;
-    step("The code that the page recommends", || {
-        Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_kubernetes_and_consul_need_conda() {
+        assert_eq!(conda_programs(&QUICK_CLIENTS.map(String::from)).count(), 0);
+        assert_eq!(conda_programs(&["consul".into()]).collect::<Vec<_>>(), ["consul"]);
+        assert_eq!(conda_programs(&["--sample".into()]).count(), 3);
+    }
 }

@@ -29,7 +29,7 @@ use crate::time::{Stamp, real, sleep_until};
 pub use process::CLIENT;
 use process::{Heard, Process};
 use record::Record;
-use stalls::Stalls;
+pub use stalls::Stalls;
 use witnesses::{LOOK, Witnesses};
 
 /// How much longer than planned the last write may take to arrive.

@@ -1,7 +1,10 @@
 //! The real lock services: how each is started, asked, and made to fail.
 
 mod clock;
+pub mod consul;
 mod etcd;
+pub mod kubernetes;
+pub mod postgres;
 mod program;
 mod redis;
 mod zookeeper;
@@ -11,14 +14,16 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use lock_simulator::sim::{ClientId, Fault, FaultKind, Scenario, ServerId, ServiceKind, Setup};
+use tokio::net::TcpStream;
+use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
 use crate::sandbox::Sandbox;
 use clock::Clock;
-use program::Program;
+pub use program::Program;
 
 /// How long a server may take to answer for the first time.
-const START: Duration = Duration::from_secs(60);
+pub const START: Duration = Duration::from_secs(60);
 
 /// How long to wait for one answer of a server that may not be ready yet.
 const ATTEMPT: Duration = Duration::from_secs(2);
@@ -306,6 +311,19 @@ async fn until_it_works<'a, T, F: Future<Output = Result<T>>>(
         }
         sleep(Duration::from_millis(20)).await;
     }
+}
+
+/// Waits until a program accepts connections. The caller sets the time limit.
+async fn until_it_listens(program: &mut Program, address: SocketAddr) -> Result<()> {
+    until_it_works([program], || async { Ok(TcpStream::connect(address).await.map(drop)?) }).await
+}
+
+/// Runs a command to its end. An error has what the command said.
+async fn complete(command: &mut Command) -> Result<()> {
+    let name = command.as_std().get_program().display().to_string();
+    let output = command.output().await.with_context(|| format!("{name} cannot be started"))?;
+    ensure!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&output.stderr));
+    Ok(())
 }
 
 /// The client with this number.

@@ -17,7 +17,7 @@ pub struct Program {
 }
 
 impl Program {
-    /// Starts a program that is in this Debian package. Its output goes into the file `log`.
+    /// Starts a program that is in this package. Its output goes into the file `log`.
     pub fn start(command: &mut Command, package: &str, log: &Path) -> Result<Program> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
         let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
@@ -28,7 +28,7 @@ impl Program {
             .spawn()
             .with_context(|| {
                 format!(
-                    "{name} cannot be started; install it (on Debian: `apt-get install {package}`)"
+                    "{name} cannot be started; it is in the package {package}"
                 )
             })?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));

@@ -1,6 +1,8 @@
 //! The record of runs on real servers, `conformance/results.json`. The harness in `conformance`
 //! writes it, and the site publishes it.
 
+pub mod clients;
+
 use std::collections::BTreeMap;
 use std::fmt;
 

@@ -1,0 +1,59 @@
+//! Turns the starts and faults of a link into what the harness does, and when.
+
+use anyhow::{Result, bail};
+use lock_simulator::conformance::clients::Variant;
+use lock_simulator::sim::{ClientId, FaultKind, Setup, Start, Time};
+use rustix::process::Signal;
+
+/// Something that the harness does to a client or a server.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Operation {
+    Ask(ClientId),
+    Signal(ClientId, Signal),
+    KillParent(ClientId),
+    Cut(ClientId),
+    Restore(ClientId),
+    EndSession(ClientId),
+    Failover,
+}
+
+/// All operations after A has got the lock, in order.
+pub fn of(setup: &Setup, variant: Option<Variant>) -> Result<Vec<(Time, Operation)>> {
+    let asks = setup.clients().skip(1).map(|it| (setup.params().starts.of(it), Operation::Ask(it)));
+    let mut all: Vec<_> = asks.collect();
+    for fault in setup.faults().iter() {
+        let Start::At(at) = fault.start else {
+            bail!("these clients are seen from outside, so a fault has to start at a time");
+        };
+        match fault.kind {
+            FaultKind::Pause { client, length } => all.extend([
+                (at, Operation::Signal(client, Signal::STOP)),
+                (at + length, Operation::Signal(client, Signal::CONT)),
+            ]),
+            FaultKind::Crash { client } if variant == Some(Variant::Orphan) => {
+                all.push((at, Operation::KillParent(client)));
+            }
+            FaultKind::Crash { client } => all.push((at, Operation::Signal(client, Signal::KILL))),
+            FaultKind::Stop { client } => all.push((at, Operation::Signal(client, Signal::TERM))),
+            FaultKind::Partition { client, length, .. } => {
+                all.push((at, Operation::Cut(client)));
+                all.extend(length.map(|length| (at + length, Operation::Restore(client))));
+            }
+            FaultKind::Outage { length } => all.extend(setup.clients().flat_map(|client| {
+                [(at, Operation::Cut(client)), (at + length, Operation::Restore(client))]
+            })),
+            FaultKind::Revoke { client } => all.push((at, Operation::EndSession(client))),
+            FaultKind::Failover => all.push((at, Operation::Failover)),
+            // The script starts with a wrong clock.
+            FaultKind::SetClock { .. } if at == Time::ZERO => {}
+            FaultKind::SetClock { .. }
+            | FaultKind::Delay { .. }
+            | FaultKind::Jump { .. }
+            | FaultKind::ServerCrash { .. }
+            | FaultKind::Split { .. }
+            | FaultKind::Hang { .. } => bail!("these clients cannot have {:?}", fault.kind),
+        }
+    }
+    all.sort_by_key(|(at, _)| *at);
+    Ok(all)
+}

@@ -1,0 +1,38 @@
+//! A real API server of Kubernetes, without any nodes.
+
+use std::fs;
+use std::net::SocketAddr;
+
+use anyhow::Result;
+
+use super::etcd::Etcd;
+use super::{Program, complete, until_it_listens};
+use crate::sandbox::Sandbox;
+
+/// The API server and its etcd. They end when this is dropped.
+pub struct Kubernetes {
+    _api_server: Program,
+    _etcd: Etcd,
+}
+
+/// Starts both. Returns them with the address of the API, which needs a few more seconds to be ready.
+pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
+    let etcd = Etcd::start(sandbox, 1, false).await?;
+    let (address, ip, folder) = (sandbox.address(), sandbox.ip(), sandbox.folder("kubernetes")?);
+    fs::write(folder.join("tokens"), "conformance,admin,1,system:masters\n")?;
+    let key = ["ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", "key"];
+    complete(sandbox.command("openssl").current_dir(&folder).args(key)).await?;
+    let mut command = sandbox.command("kube-apiserver");
+    command
+        .current_dir(&folder)
+        .args(etcd.addresses().iter().map(|it| format!("--etcd-servers=http://{it}")))
+        .args([format!("--bind-address={ip}"), format!("--advertise-address={ip}")])
+        .arg(format!("--secure-port={}", address.port()))
+        // The reconciler refuses a loopback address.
+        .arg("--endpoint-reconciler-type=none")
+        .args(["--cert-dir=.", "--token-auth-file=tokens", "--service-account-issuer=test"])
+        .args(["--service-account-key-file=key", "--service-account-signing-key-file=key"]);
+    let mut program = Program::start(&mut command, "kubernetes-server", &folder.join("log"))?;
+    until_it_listens(&mut program, address).await?;
+    Ok((Kubernetes { _api_server: program, _etcd: etcd }, address))
+}
