@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 
 use anyhow::Result;
 
-use super::{Program, until_it_listens};
+use super::{Package, Program, until_it_listens};
 use crate::sandbox::Sandbox;
 
 /// Starts one server that keeps nothing on disk. Returns it with the address of its HTTP API.
@@ -18,7 +18,7 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Program, SocketAddr)> {
         .arg(format!("-http-port={}", address.port()))
         .arg(format!("-server-port={}", sandbox.address().port()))
         .arg(format!("-serf-lan-port={}", sandbox.address().port()));
-    let mut program = Program::start(&mut command, "consul", &sandbox.folder("consul")?.join("log"))?;
+    let mut program = Program::start(&mut command, Package::CondaForge("consul"), &sandbox.folder("consul")?.join("log"))?;
     until_it_listens(&mut program, address).await?;
     Ok((program, address))
 }

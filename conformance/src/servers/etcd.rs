@@ -8,11 +8,11 @@ use etcd_client::{Client, GetOptions};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use super::{Clock, Entry, Program, client, until_it_works};
+use super::{Clock, Entry, Package, Program, client, until_it_works};
 use crate::sandbox::Sandbox;
 
 /// The package of Debian that has the program.
-const PACKAGE: &str = "etcd-server";
+const PACKAGE: Package = Package::Debian("etcd-server");
 
 /// Members of a cluster.
 pub struct Etcd {
@@ -150,7 +150,7 @@ impl Witness {
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let output = sandbox.command("etcd").arg("--version").output().await;
     let output = output.with_context(|| {
-        format!("etcd is not installed (on Debian: `apt-get install {PACKAGE}`)")
+        format!("etcd is not installed ({PACKAGE})")
     })?;
     let text = String::from_utf8_lossy(&output.stdout);
     let version = text.lines().find_map(|line| line.strip_prefix("etcd Version: "));

@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use anyhow::Result;
 
 use super::etcd::Etcd;
-use super::{Program, complete, until_it_listens};
+use super::{Package, Program, complete, until_it_listens};
 use crate::sandbox::Sandbox;
 
 /// The API server and its etcd. They end when this is dropped.
@@ -32,7 +32,7 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
         .arg("--endpoint-reconciler-type=none")
         .args(["--cert-dir=.", "--token-auth-file=tokens", "--service-account-issuer=test"])
         .args(["--service-account-key-file=key", "--service-account-signing-key-file=key"]);
-    let mut program = Program::start(&mut command, "kubernetes-server", &folder.join("log"))?;
+    let mut program = Program::start(&mut command, Package::CondaForge("kubernetes-server"), &folder.join("log"))?;
     until_it_listens(&mut program, address).await?;
     Ok((Kubernetes { _api_server: program, _etcd: etcd }, address))
 }

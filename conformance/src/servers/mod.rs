@@ -20,7 +20,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::sandbox::Sandbox;
 use clock::Clock;
-pub use program::Program;
+use program::{Package, Program};
 
 /// How long a server may take to answer for the first time.
 pub const START: Duration = Duration::from_secs(60);

@@ -10,7 +10,7 @@ use lock_simulator::sim::ClientId;
 use rustix::process::{Signal, geteuid, kill_process};
 use tokio::process::Command;
 
-use super::{Program, complete, until_it_listens, until_it_works};
+use super::{Package, Program, complete, until_it_listens, until_it_works};
 use crate::sandbox::Sandbox;
 
 const TABLES: &str = "CREATE TABLE writes (key text UNIQUE);
@@ -62,7 +62,7 @@ impl Postgres {
         );
         fs::write(folder.join("pool.ini"), settings)?;
         let mut command = unprivileged(sandbox, "/usr/sbin/pgbouncer", &folder)?;
-        let mut program = Program::start(command.arg("pool.ini"), "pgbouncer", &folder.join("log"))?;
+        let mut program = Program::start(command.arg("pool.ini"), Package::Debian("pgbouncer"), &folder.join("log"))?;
         until_it_listens(&mut program, address).await?;
         self.pool = Some(Server { address, folder, program });
         Ok(())
@@ -104,7 +104,7 @@ impl Server {
         command
             .args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"])
             .args(["-h", &address.ip().to_string(), "-p", &address.port().to_string()]);
-        let mut program = Program::start(&mut command, "postgresql", &folder.join("log"))?;
+        let mut program = Program::start(&mut command, Package::Debian("postgresql"), &folder.join("log"))?;
         until_it_works([&mut program], || execute(sandbox, address, "SELECT")).await?;
         Ok(Server { address, folder, program })
     }

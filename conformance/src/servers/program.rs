@@ -1,5 +1,6 @@
 //! A process of a server.
 
+use std::fmt;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -7,6 +8,22 @@ use std::process::Stdio;
 use anyhow::{Context as _, Result, bail};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::{Child, Command};
+
+/// Where a program comes from. It is displayed as the way to install it.
+#[derive(Clone, Copy)]
+pub enum Package {
+    Debian(&'static str),
+    CondaForge(&'static str),
+}
+
+impl fmt::Display for Package {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Package::Debian(name) => write!(out, "on Debian: `apt-get install {name}`"),
+            Package::CondaForge(name) => write!(out, "`micromamba install -c conda-forge {name}`"),
+        }
+    }
+}
 
 /// A running process. It ends when this is dropped.
 pub struct Program {
@@ -18,7 +35,7 @@ pub struct Program {
 
 impl Program {
     /// Starts a program that is in this package. Its output goes into the file `log`.
-    pub fn start(command: &mut Command, package: &str, log: &Path) -> Result<Program> {
+    pub fn start(command: &mut Command, package: Package, log: &Path) -> Result<Program> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
         let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
         let child = command
@@ -28,7 +45,7 @@ impl Program {
             .spawn()
             .with_context(|| {
                 format!(
-                    "{name} cannot be started; it is in the package {package}"
+                    "{name} cannot be started; install it ({package})"
                 )
             })?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));

@@ -8,12 +8,12 @@ use anyhow::{Context as _, Result, bail, ensure};
 use redis::aio::MultiplexedConnection;
 use tokio::time::timeout;
 
-use super::{Clock, Entry, Program, client, until_it_works};
+use super::{Clock, Entry, Package, Program, client, until_it_works};
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 
 /// The package of Debian that has the program.
-const PACKAGE: &str = "redis-server";
+const PACKAGE: Package = Package::Debian("redis-server");
 
 /// Servers that know nothing of each other, or one and its replica.
 pub struct Redis {
@@ -200,7 +200,7 @@ impl Witness {
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let output = sandbox.command("redis-server").arg("--version").output().await;
     let output = output.with_context(|| {
-        format!("Redis is not installed (on Debian: `apt-get install {PACKAGE}`)")
+        format!("Redis is not installed ({PACKAGE})")
     })?;
     let text = String::from_utf8_lossy(&output.stdout);
     let version = text.split_whitespace().find_map(|word| word.strip_prefix("v="));

@@ -9,11 +9,11 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use zookeeper_client::{Acls, Client, CreateMode, Error};
 
-use super::{Clock, Entry, Program, client, until_it_works};
+use super::{Clock, Entry, Package, Program, client, until_it_works};
 use crate::sandbox::Sandbox;
 
 /// The package of Debian that has Java, which ZooKeeper runs on.
-const PACKAGE: &str = "default-jre-headless";
+const PACKAGE: Package = Package::Debian("default-jre-headless");
 
 /// Where Debian's package puts the program.
 const PROGRAM: &str = "/usr/share/java/zookeeper.jar";
