@@ -196,7 +196,7 @@ pub fn suspects(setup: &Setup) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
     let fixed = [&SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
-    let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK];
+    let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&JOB, &WORK, &RENEW, &LATENCY, &LEASE];
     let query = Query::from(setup.as_custom());
     let others = KEYS

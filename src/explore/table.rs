@@ -22,14 +22,17 @@ pub fn check_word(policy: Policy) -> &'static str {
         Policy::Conditional => "version",
         Policy::Value => "value",
         Policy::Idempotent => "key",
+        Policy::Transaction => "commit",
     }
 }
 
-/// The check that suits a service: its token, or a version where it has none. A scheduled job
+/// The check that suits a service: its transaction or token, or else a version. A scheduled job
 /// needs an idempotency key.
 pub fn best_check(params: &Params) -> Policy {
     if params.allows(Policy::Idempotent) {
         Policy::Idempotent
+    } else if params.allows(Policy::Transaction) {
+        Policy::Transaction
     } else if params.has_tokens() {
         Policy::Fencing
     } else {

@@ -259,8 +259,8 @@ mod tests {
         let said = notices("service=paxos");
         assert_eq!(
             said,
-            ["service=paxos is not possible: it takes etcd, zookeeper, redis, redlock or \
-              chubby. \
+            ["service=paxos is not possible: it takes etcd, zookeeper, redis, redlock, \
+              chubby, kubernetes, postgres, shedlock or consul. \
               etcd is used."]
         );
     }

@@ -110,6 +110,7 @@ impl Notice {
             Notice::StorageWins => "Both storage and fencing are given.".into(),
             Notice::Unavailable { storage, service } => {
                 let lacks = match storage {
+                    Policy::Transaction => "whose lock is not in a SQL database",
                     Policy::Value => "whose clients have no lock value",
                     Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
                         "which hands out no fencing token"
@@ -128,9 +129,10 @@ impl Notice {
                         "a scheduled job reads nothing. It takes any, fencing or idempotent"
                     }
                     Conflict::Every => "only a scheduled job has a period. It needs workload=cron",
-                    Conflict::Hold | Conflict::Unlock => {
-                        "a leader keeps its lock. It needs workload=update or cron"
+                    Conflict::Unlock => {
+                        "a leader keeps its lock, and so does storage=transaction. It takes confirmed"
                     }
+                    Conflict::Hold => "a leader keeps its lock. It needs workload=update or cron",
                     Conflict::Renew => "a leader always renews. It takes auto or on",
                     Conflict::Interval | Conflict::Deadline => {
                         "no holder renews. It needs a lease and renew=on"

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use super::value::{Kind, Value};
 use super::{Query, ThemeChoice};
 use crate::sim::{
-    ClockSetting, Duration, Failover, FaultKind, JobOfA, LeaseClock, Params, Policy, Ppm,
+    ClockSetting, Duration, Failover, FaultKind, JobOfA, LeaseClock, Params, Policy, Pool, Ppm,
     ReleaseMode, RenewMode, Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption,
     Shutdown, TokenSource, Unlock, Workload, limits,
 };
@@ -112,18 +112,18 @@ keys! {
     SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
         always, params.scenario, word(Scenario::word), from_word(Scenario::from_word);
     STORAGE "storage": Kind::Choice(Policy::WORDS),
-        "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, or the idempotency key of a scheduled job.",
+        "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of a SQL database.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
     MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
         |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
-    LEASE "lease": Kind::SecondsOr(limits::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires.",
-        always, params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
+    LEASE "lease": Kind::SecondsOr(limits::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
+        Params::has_lease, params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
         |value: Value| value.length().or(Some(Duration::FOREVER));
     PAUSE "pause": Kind::Seconds(limits::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
     RENEW "renew": Kind::Choice(Renewal::WORDS),
         "Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
-        |params| releases(params) && params.lease.finite().is_some(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
+        |params| releases(params) && params.expires(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
     CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
     OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
@@ -136,15 +136,15 @@ keys! {
         is_scheduled, params.every, Value::Length, Value::length;
     HOLD "hold": Kind::Seconds(limits::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
         releases, params.hold, Value::Length, Value::length;
-    INTERVAL "interval": Kind::SecondsOr(limits::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease.",
+    INTERVAL "interval": Kind::SecondsOr(limits::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
         Params::has_renewals, params.interval, length_or_auto, |value: Value| Some(value.length());
     DEADLINE "deadline": Kind::SecondsOr(limits::RENEWAL, AUTO),
         "How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does.",
         Params::has_renewals, params.deadline, length_or_auto, |value: Value| Some(value.length());
     UNLOCK "unlock": Kind::Choice(Unlock::WORDS), "Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction.",
-        releases, params.unlock, word(Unlock::word), from_word(Unlock::from_word);
+        |params| releases(params) && params.storage != Policy::Transaction, params.unlock, word(Unlock::word), from_word(Unlock::from_word);
     SHUTDOWN "shutdown": Kind::Choice(Shutdown::WORDS), "Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does.",
-        has_stop, params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
+        |params| has_stop(params) || params.is_timed_by_waiters(), params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
     CLIENTS "clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
         always, params.clients, number, small_number;
     LATENCY "latency": Kind::Millis(limits::LATENCY), "How long a message takes, in milliseconds.",
@@ -162,17 +162,25 @@ keys! {
         always, params.starts, Value::Starts, Value::starts;
     TICK "tick": Kind::Seconds(limits::TICK), "ZooKeeper’s tick, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Length, Value::length;
-    LOCK_DELAY "lockdelay": Kind::Seconds(limits::LOCK_DELAY), "How long Chubby keeps a lock back after its holder has failed, in seconds.",
-        |params| params.has_option(ServiceOption::LockDelay), params.lockdelay, Value::Length, Value::length;
+    LOCK_DELAY "lockdelay": Kind::SecondsOr(limits::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
+        |params| params.has_option(ServiceOption::LockDelay), params.lockdelay, length_or_auto, |value: Value| Some(value.length());
+    DB_TIME "dbtime": Kind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
+        |params| params.has_option(ServiceOption::DbTime), params.dbtime, Value::Switch, Value::switch;
+    POOL "pool": Kind::Choice(Pool::WORDS), "The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool.",
+        |params| params.has_option(ServiceOption::Pool), params.pool, word(Pool::word), from_word(Pool::from_word);
+    KEEPALIVE "keepalive": Kind::Seconds(limits::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
+        |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Length, Value::length;
+    UNLUCKY "unlucky": Kind::Switch, "Whether a waiter of Kubernetes draws the random waits that delay its takeover most.",
+        |params| params.has_option(ServiceOption::Unlucky), params.unlucky, Value::Switch, Value::switch;
     NODES "nodes": Kind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count,
         |value: Value| value.word().and_then(|word| word.parse().ok());
     RETRY "retry": Kind::Millis(limits::RETRY),
-        "How long clients of Redis and Redlock wait before they try again, in milliseconds. Up to a quarter is added at random.",
+        "How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Length, Value::length;
     TOKEN "token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
         |params| params.has_option(ServiceOption::Token), params.token, word(TokenSource::word), from_word(TokenSource::from_word);
-    RELEASE "release": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis release the lock: `safe` deletes the key only if it is still their own.",
+    RELEASE "release": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own.",
         |params| params.has_option(ServiceOption::Release), params.release, word(ReleaseMode::word), from_word(ReleaseMode::from_word);
     EXTEND "extend": Kind::Choice(RenewMode::WORDS),
         "What a Redis client does when it renews a key that it no longer owns. safe: nothing. naive: it sets the key again if it is gone. blind: it extends the key, whoever owns it.",
@@ -180,7 +188,7 @@ keys! {
     RECHECK "recheck": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag": Kind::Millis(limits::LAG),
-        "How far the Redis replica is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet.",
+        "How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet.",
         |params| params.has_option(ServiceOption::Lag) && has_failover(params),
         params.lag, Value::Length, Value::length;
     CLOCK "clock": Kind::Choice(ClockSetting::WORDS), "Whether wrong clocks are set at once or little by little.",

@@ -9,8 +9,10 @@ const PARTS: u64 = 64;
 /// The lengths of A's fault with which data is lost, as stretches of time from its beginning. The
 /// last one is open if data is lost with every longer fault that was tried.
 pub fn losses(params: &Params) -> Vec<Interval> {
-    // With a fault that is longer than three leases, nothing new happens.
-    let most = params.profile().granted_lease * 3 + params.work + Duration::from_secs(5);
+    // With a fault that is longer than three leases and than a takeover, nothing new happens.
+    let most = (params.finite_lease() * 3).max(params.finite_lease() + params.profile().handover)
+        + params.work
+        + Duration::from_secs(5);
     let most = most.min(*limits::PAUSE.end());
     let mut search = Boundaries::new(Duration::ZERO, most, PARTS);
     while let Some(pause) = search.next_value() {

@@ -72,9 +72,17 @@ pub fn next(run: &Run) -> Next {
             return begin("And with etcd?", "it remembers the lock", etcd);
         }
     }
+    if !params.has_lease() {
+        let revoked = Params { scenario: Scenario::Revoke, ..usual };
+        return if is_checked || params.scenario == Scenario::Revoke {
+            again()
+        } else {
+            begin("What if A’s session is ended?", "A is not told", revoked)
+        };
+    }
     let is_protected = is_refused || params.scenario == Scenario::Pause && is_checked;
     if is_protected && params.has_tokens() {
-        let redlock = Params { service: ServiceKind::Redlock, ..usual };
+        let redlock = scenarios::with_lengths_of(&usual, ServiceKind::Redlock);
         return begin("What if a lock has no tokens?", "Redlock, A freezes", redlock);
     }
     if is_protected && params.scenario != Scenario::ClockJump {
@@ -122,7 +130,7 @@ fn begin(says: &str, how: &str, params: Params) -> Next {
 
 /// The default run with the same service.
 fn usual(params: &Params) -> Params {
-    Params { service: params.service, nodes: params.nodes, ..Params::default() }
+    scenarios::with_lengths_of(&Params { nodes: params.nodes, ..Params::default() }, params.service)
 }
 
 fn try_out(params: Params) -> Option<Run> {
@@ -138,7 +146,10 @@ fn is_harmless(params: Params) -> bool {
 fn gap(run: &Run, params: &Params) -> Option<Params> {
     let froze = run.client(ClientId::A).freezes.first()?.from;
     // With a long pause, B gets the lock when A's lease is over.
-    let longer = Params { pause: params.lease * 3, ..*params };
+    let longer = Params {
+        pause: (params.lease * 3).max(params.finite_lease() + params.profile().handover),
+        ..*params
+    };
     let next = try_out(longer)?.client(ClientId::B).got?;
     let tenth = Duration::from_millis(100);
     let pause = Duration::from_millis((next.since(froze) + tenth / 2).as_millis() / 100 * 100);
@@ -164,6 +175,12 @@ fn remedy(run: &Run) -> Next {
             "let reads show a fencing token too"
         };
         remedies.splice(0..0, [("turn on fencing tokens", fencing), (reads, marked)]);
+    }
+    if params.allows(Policy::Transaction) {
+        remedies.insert(
+            0,
+            ("write in the lock’s transaction", Params { storage: Policy::Transaction, ..*params }),
+        );
     }
     remedies.retain(|(_, remedy)| remedy != params);
     let tried =

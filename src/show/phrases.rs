@@ -73,6 +73,7 @@ pub fn check(policy: Policy) -> &'static str {
         Policy::Conditional => "checks versions",
         Policy::Value => "checks values",
         Policy::Idempotent => "checks keys",
+        Policy::Transaction => "checks locks",
     }
 }
 
@@ -80,7 +81,7 @@ pub fn check(policy: Policy) -> &'static str {
 pub(crate) fn carried(write: &Write, setup: &Setup) -> String {
     match setup.params().storage {
         Policy::Conditional => format!("v{}", write.base),
-        Policy::Any | Policy::Value | Policy::Idempotent => String::new(),
+        Policy::Any | Policy::Value | Policy::Idempotent | Policy::Transaction => String::new(),
         Policy::Fencing => write.token.map(|token| token.to_string()).unwrap_or_default(),
     }
 }
@@ -180,13 +181,14 @@ pub fn sentence(run: &Run) -> String {
         false => String::new(),
     };
     let (lease, check) = (seconds(run.setup().granted_lease()), check(params.storage));
+    let lease = if params.has_lease() { format!(" on a lease of {lease}") } else { String::new() };
     let workload = match params.workload {
         Workload::Update => String::new(),
         Workload::Cron => format!("a job is due every {}, and ", seconds(params.every)),
         Workload::Leader => "one client leads, and ".into(),
     };
     format!(
-        "With {service}, {workload}{what}{length} on a lease of {lease}. The {} {check}.",
+        "With {service}, {workload}{what}{length}{lease}. The {} {check}.",
         receiver_name(params)
     )
 }

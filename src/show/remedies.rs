@@ -5,8 +5,8 @@ use super::phrases::seconds;
 use super::run::{NEVER, Run, ServiceFaultKind};
 use crate::link::Query;
 use crate::sim::{
-    ClientId, Duration, Ending, Fault, FaultKind, Outcome, OutcomeClass, Params, Policy, Renewal,
-    Setup, Start, Unlock,
+    ClientId, Duration, Ending, Fault, FaultKind, Outcome, OutcomeClass, Params, Policy, Pool,
+    Renewal, Setup, Start, Unlock,
 };
 
 /// Suggested lengths are multiples of this.
@@ -21,7 +21,7 @@ pub fn of_client(run: &Run) -> Option<Next> {
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
     let (says, candidates) = match before.class() {
         OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
-            "Commit first",
+            if params.unlock == Unlock::Early { "Commit first" } else { "Let only one in" },
             vec![(
                 "release the lock after the commit".into(),
                 Params { unlock: Unlock::Confirmed, ..params },
@@ -38,8 +38,9 @@ pub fn of_client(run: &Run) -> Option<Next> {
         ),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
-    let tried = candidates
+    let tried = of_service(params)
         .into_iter()
+        .chain(candidates)
         .filter(|(_, it)| *it != params && Setup::new(*it).is_ok())
         .map(|(how, it)| {
             let setup = Query::from(it).setup();
@@ -57,6 +58,31 @@ fn is_better(after: &Outcome, before: &Outcome) -> bool {
         && after.class() >= OutcomeClass::Interrupted
         && is_no_worse
         && (after.class() > before.class() || after.missed < before.missed)
+}
+
+/// Settings of the service that end a whole class of harms.
+fn of_service(params: Params) -> Vec<Candidate> {
+    let keepalive = Duration::from_secs(30);
+    [
+        (
+            params.is_pooled(),
+            "take the lock on a connection of its own".into(),
+            Params { pool: Pool::Session, ..params },
+        ),
+        (
+            params.goes_by_client_clocks(),
+            "use the database’s clock".into(),
+            Params { dbtime: true, ..params },
+        ),
+        (
+            !params.has_lease() && keepalive < params.keepalive,
+            format!("let TCP keepalive give up after {}", seconds(keepalive)),
+            Params { keepalive, ..params },
+        ),
+    ]
+    .into_iter()
+    .filter_map(|(applies, how, remedy)| applies.then_some((how, remedy)))
+    .collect()
 }
 
 fn longest_work(run: &Run) -> Duration {
@@ -116,12 +142,18 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
         .faults()
         .iter()
         .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.kind.length());
-    let deadline = (trouble + Duration::from_secs(2)).round_up(ROUND);
+    // client-go tries only once per interval, and its default interval grows with the lease.
+    let retry = match params.is_timed_by_waiters() {
+        true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),
+        false => Duration::ZERO,
+    };
+    let deadline = (trouble + retry.max(Duration::from_secs(2))).round_up(ROUND);
     let patient = Params { deadline: Some(deadline), ..params };
     // A leader has to give up before its lease ends, or two can lead at once.
     let lease = deadline + params.interval.unwrap_or(deadline / 2);
-    let longer = match lease <= run.setup().granted_lease()
-        && deadline + params.interval_for(params.lease) <= params.lease
+    let longer = match !params.has_lease()
+        || lease <= run.setup().granted_lease()
+            && deadline + params.interval_for(params.lease) <= params.lease
     {
         true => (format!("use a deadline of {}", seconds(deadline)), patient),
         false => {

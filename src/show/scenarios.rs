@@ -1,7 +1,8 @@
 //! The list of scenarios, in a group for each workload, and the values that tell each story.
 
+use super::words::service_words;
 use crate::link::{KEYS, Query};
-use crate::sim::{Params, Scenario, Workload};
+use crate::sim::{Duration, Params, Scenario, ServiceKind, Workload};
 
 /// An entry of the list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,20 +51,24 @@ impl Entry {
 
     /// Switches a run to this entry and its values. Values that the reader has changed stay.
     pub fn apply(self, params: &Params) -> Params {
-        let (old, new, mut query) =
-            (Entry::of(params).values(), self.values(), Query::from(*params));
+        self.apply_with(params, params.service)
+    }
+
+    fn apply_with(self, params: &Params, service: ServiceKind) -> Params {
+        let (old, new) = (Entry::of(params).values(params.service), self.values(service));
+        let mut query = Query::from(*params);
         for key in KEYS {
             if (key.get)(&query) == (key.get)(&old) {
                 (key.set)(&mut query, (key.get)(&new));
             }
         }
         let mut params =
-            Params { workload: self.workload, scenario: self.scenario, ..query.params };
+            Params { service, workload: self.workload, scenario: self.scenario, ..query.params };
         params.resolve_conflicts();
         params
     }
 
-    fn values(self) -> Query {
+    fn values(self, service: ServiceKind) -> Query {
         const VALUES: [(Workload, Scenario, &str); 4] = [
             (Workload::Cron, Scenario::Late, "pause=2&lease=30"),
             (Workload::Cron, Scenario::Crash, "every=10m&lease=24h"),
@@ -73,7 +78,12 @@ impl Entry {
         let found = VALUES.iter().find(|(workload, scenario, _)| {
             (*workload, *scenario) == (self.workload, self.scenario)
         });
-        Query::parse(found.map_or("", |(.., link)| link)).0
+        let usual = usual(service);
+        if self.scenario == Scenario::Outage && usual.is_timed_by_waiters() {
+            // client-go's own deadline tells this story.
+            return Params { pause: Duration::from_secs(14), ..usual }.into();
+        }
+        found.map_or(usual.into(), |(.., link)| Query::parse(link).0)
     }
 }
 
@@ -81,5 +91,26 @@ impl Entry {
 pub(super) fn following(params: &Params) -> Option<Params> {
     let all = Workload::ALL.iter().flat_map(|&workload| Entry::listed(workload));
     let next = all.skip_while(|entry| *entry != Entry::of(params)).nth(1)?;
-    Some(next.apply(&Params { service: params.service, ..Params::default() }))
+    Some(next.apply_with(&Params::default(), params.service))
+}
+
+fn usual(service: ServiceKind) -> Params {
+    Params { service, ..Query::parse(service_words(service).usual).0.params }
+}
+
+/// Switches a run to a service, with its usual workload and values. A scenario and values that the
+/// reader has chosen stay.
+pub fn with_service(params: &Params, service: ServiceKind) -> Params {
+    let [old, new] = [params.service, service].map(|it| Entry::of(&usual(it)));
+    let keeps_workload = new.workload == Workload::default() && params.workload != old.workload;
+    let entry = Entry {
+        workload: if keeps_workload { params.workload } else { new.workload },
+        scenario: if Entry::of(params) == old { new.scenario } else { params.scenario },
+    };
+    entry.apply_with(params, service)
+}
+
+/// The same, but workload and scenario always stay.
+pub fn with_lengths_of(params: &Params, service: ServiceKind) -> Params {
+    Entry::of(params).apply_with(params, service)
 }

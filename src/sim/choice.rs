@@ -42,6 +42,14 @@ choices! {
         Redlock = "redlock",
         /// A lock with a sequencer in Google's Chubby.
         Chubby = "chubby",
+        /// A Lease object of Kubernetes, as the leader election of client-go uses it.
+        Kubernetes = "kubernetes",
+        /// An advisory lock of PostgreSQL.
+        Postgres = "postgres",
+        /// A row with an expiry in a SQL database, as ShedLock uses it.
+        ShedLock = "shedlock",
+        /// A key that a session of Consul has acquired.
+        Consul = "consul",
     }
 }
 
@@ -123,6 +131,8 @@ choices! {
         Value = "value",
         /// That no message with the same idempotency key has arrived before.
         Idempotent = "idempotent",
+        /// That the writer still has its lock, which is in the same database.
+        Transaction = "transaction",
     }
 }
 
@@ -221,5 +231,15 @@ choices! {
         Release = "release",
         /// It stays until its lease is over.
         Keep = "keep",
+    }
+}
+
+choices! {
+    /// For how long a client has a connection of PostgreSQL to itself: PgBouncer's `pool_mode`.
+    Pool {
+        /// Until it disconnects, as without a pool.
+        Session = "session",
+        /// For one transaction.
+        Transaction = "transaction",
     }
 }

@@ -6,6 +6,8 @@ use super::fault::Direction;
 use super::time::{Duration, Time};
 
 const MILLION: u64 = 1_000_000;
+/// What a client's clock shows when a run begins. All faults together set it back by less.
+const EPOCH: Duration = Duration::from_secs(365 * 86_400);
 
 /// How much faster a clock runs than it should, in millionths.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
@@ -132,6 +134,20 @@ impl ClientClock {
             Some(rate) => clock.slew(now, by, rate),
             None => clock.step(by),
         }
+    }
+
+    /// What it shows at the true time `now`. Only readings of clients can be compared with it.
+    pub fn shows(self, now: Time) -> Time {
+        self.ahead.shows(now) + EPOCH - self.behind.shows(now).since(now)
+    }
+
+    /// The first true time from `now` on at which it shows `reading`, if nobody sets it meanwhile.
+    pub fn when_it_shows(self, reading: Time, mut now: Time) -> Time {
+        while self.shows(now) < reading {
+            // No clock runs twice as fast as it should, so this does not overshoot.
+            now = now + (reading.since(self.shows(now)) / 2).max(Duration::from_micros(1));
+        }
+        now
     }
 
     /// Whether it was ever set.

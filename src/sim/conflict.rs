@@ -14,7 +14,7 @@ choices! {
         Every = "every",
         /// A leader keeps its lock anyway.
         Hold = "hold",
-        /// A leader does not release after a write.
+        /// A leader does not release after a write, and a transaction keeps the lock to its end.
         Unlock = "unlock",
         /// A leader always renews.
         Renew = "renew",
@@ -47,7 +47,11 @@ impl Params {
             }
             Conflict::Every => reset(workload != Workload::Cron, &mut self.every, usual.every),
             Conflict::Hold => reset(leads, &mut self.hold, usual.hold),
-            Conflict::Unlock => reset(leads, &mut self.unlock, Unlock::Confirmed),
+            Conflict::Unlock => reset(
+                leads || self.storage == Policy::Transaction && self.allows(self.storage),
+                &mut self.unlock,
+                Unlock::Confirmed,
+            ),
             Conflict::Renew => {
                 reset(leads && self.renew != Renewal::On, &mut self.renew, Renewal::Auto)
             }

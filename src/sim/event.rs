@@ -199,6 +199,13 @@ pub enum EventKind {
         /// Who asked.
         client: ClientId,
     },
+    /// The service: a client has unlocked, and a connection of the pool still has the lock.
+    StaysLocked {
+        /// Who.
+        client: ClientId,
+        /// Whether the unlock ran on another connection. Otherwise the lock was taken several times.
+        missed: bool,
+    },
     /// A server: a client has given the key of another one more time, and takes it for its own.
     Prolonged {
         /// Whose key it is.

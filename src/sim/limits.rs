@@ -23,7 +23,7 @@ pub const LATENCY: RangeInclusive<Duration> = millis(0, 5_000);
 pub const START: RangeInclusive<Duration> = millis(0, LONGEST);
 /// ZooKeeper's tick.
 pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
-/// Chubby's lock-delay, whose upper bound in the paper (section 2.4) is one minute.
+/// The lock-delay. Chubby (section 2.4 of the paper) and Consul allow up to one minute.
 pub const LOCK_DELAY: RangeInclusive<Duration> = millis(0, 60_000);
 /// How far a replica is behind.
 pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
@@ -48,3 +48,5 @@ pub const EVERY: RangeInclusive<Duration> = millis(1_000, LONGEST);
 pub const HOLD: RangeInclusive<Duration> = millis(0, LONGEST);
 /// The time between two renewals, and the deadline for one.
 pub const RENEWAL: RangeInclusive<Duration> = millis(100, LONGEST);
+/// How long a server keeps the connection of a host that does not answer.
+pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, LONGEST);

@@ -64,14 +64,17 @@ impl Message {
     pub fn topic(&self) -> Topic {
         match self {
             Message::Request { request, .. } => match request {
-                Request::Acquire(_) | Request::Confirm(_) => Topic::Request,
-                Request::Renew(_) => Topic::Renewal,
-                Request::Release(_) => Topic::Release,
+                Request::Acquire(_)
+                | Request::Confirm(_)
+                | Request::Get
+                | Request::Swap { renews: false, .. } => Topic::Request,
+                Request::Renew(_) | Request::Swap { renews: true, .. } => Topic::Renewal,
+                Request::Release(_) | Request::Close => Topic::Release,
             },
             Message::Reply { reply, .. } => match reply {
-                Reply::Granted(_) => Topic::Grant,
-                Reply::Queued(_) | Reply::Refused => Topic::Request,
-                Reply::Renewed { .. } => Topic::Renewal,
+                Reply::Granted(_) | Reply::Swapped { renews: false, .. } => Topic::Grant,
+                Reply::Queued(_) | Reply::Refused | Reply::Record { .. } => Topic::Request,
+                Reply::Renewed { .. } | Reply::Swapped { renews: true, .. } => Topic::Renewal,
                 Reply::Lost => Topic::News,
                 Reply::Released => Topic::Release,
             },
@@ -94,6 +97,19 @@ pub enum Request {
     Renew(LockValue),
     /// To take the lock back, and the place in the queue.
     Release(LockValue),
+    /// To read the record.
+    Get,
+    /// To name the client in the record, if that has not changed.
+    Swap {
+        /// The identity of the client's process.
+        identity: LockValue,
+        /// The version that it has seen.
+        version: Version,
+        /// Whether it thinks that it has the lock.
+        renews: bool,
+    },
+    /// The client's process has ended, and its kernel closes the connection.
+    Close,
 }
 
 /// What a lock server answers.
@@ -114,4 +130,18 @@ pub enum Reply {
     Lost,
     /// The client does not hold the lock any more.
     Released,
+    /// The record.
+    Record {
+        /// The identity that it names.
+        holder: Option<LockValue>,
+        /// Its version.
+        version: Version,
+    },
+    /// The record names the client, and has the next version.
+    Swapped {
+        /// It rises whenever the holder changes.
+        token: Token,
+        /// As in the request.
+        renews: bool,
+    },
 }

@@ -33,7 +33,7 @@ mod world;
 
 pub use boundary::{Boundaries, Boundary};
 pub use choice::{
-    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    ClockSetting, JobOfA, Policy, Pool, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
     SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 pub use clock::Ppm;

@@ -155,7 +155,9 @@ impl Params {
             Policy::Fencing if self.workload == Workload::Cron => Guarantee::None,
             Policy::Fencing if self.fence_reads && profile.forgets => Guarantee::WithUniqueTokens,
             Policy::Fencing if self.fence_reads || profile.can_check_tokens => Guarantee::Always,
-            Policy::Conditional | Policy::Value | Policy::Idempotent => Guarantee::Always,
+            Policy::Conditional | Policy::Value | Policy::Idempotent | Policy::Transaction => {
+                Guarantee::Always
+            }
             Policy::Any | Policy::Fencing => Guarantee::None,
         }
     }

@@ -1,7 +1,7 @@
 //! What each scenario does to a run: the faults it adds, and how it changes a client's job.
 
 use super::choice::{JobOfA, Policy, Renewal, Restart, Scenario, Shutdown, Workload};
-use super::fault::{Anchor, Fault, FaultKind, Route, Start};
+use super::fault::{Anchor, Direction, Fault, FaultKind, Route, Start};
 use super::limits;
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, Protocol};
@@ -36,9 +36,13 @@ impl Workload {
     /// What a storage can check of its writes. The sender of an e-mail has read nothing.
     pub fn policies(self) -> &'static [Policy] {
         match self {
-            Workload::Update | Workload::Leader => {
-                &[Policy::Any, Policy::Fencing, Policy::Conditional, Policy::Value]
-            }
+            Workload::Update | Workload::Leader => &[
+                Policy::Any,
+                Policy::Fencing,
+                Policy::Conditional,
+                Policy::Value,
+                Policy::Transaction,
+            ],
             Workload::Cron => &[Policy::Any, Policy::Fencing, Policy::Idempotent],
         }
     }
@@ -89,7 +93,8 @@ impl Params {
 
     /// How holders renew their lease, unless A's job says otherwise. Never [`Renewal::Auto`].
     pub fn renewal(&self) -> Renewal {
-        if self.lease.finite().is_none() {
+        // In place of a renewal, a leader checks the connection that has its lock.
+        if !self.expires() && (self.has_lease() || self.workload != Workload::Leader) {
             return Renewal::Off;
         }
         if self.workload == Workload::Leader {
@@ -110,14 +115,12 @@ impl Params {
 
     /// Whether any holder renews its lease.
     pub fn has_renewals(&self) -> bool {
-        self.renewal() != Renewal::Off
-            || self.job_of_a() == JobOfA::Renews && self.lease.finite().is_some()
+        self.renewal() != Renewal::Off || self.job_of_a() == JobOfA::Renews && self.expires()
     }
 
-    /// The time between two renewals of a lease. The clients of etcd and ZooKeeper, and Redisson,
-    /// renew after a third.
+    /// The time between two renewals of a lease.
     pub fn interval_for(&self, lease: Duration) -> Duration {
-        self.interval.unwrap_or(lease / 3)
+        self.interval.unwrap_or_else(|| self.profile().interval.of(lease))
     }
 
     /// Whether a client that is shut down releases its lock.
@@ -258,6 +261,11 @@ impl Setup {
             Scenario::Partition => {
                 let partition = FaultKind::Partition { client, server: None, length: Some(length) };
                 vec![Fault { start: into_work, kind: partition }]
+            }
+            Scenario::ClockJump if self.params().goes_by_client_clocks() => {
+                let by = self.params().finite_lease() + Duration::from_secs(1);
+                let kind = FaultKind::SetClock { client: ClientId::B, to: Direction::Ahead, by };
+                vec![Fault { start: Start::At(Time::ZERO), kind }]
             }
             Scenario::ClockJump => {
                 let by = self.params().finite_lease() + Duration::from_secs(1);

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::choice::{
-    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    ClockSetting, JobOfA, Policy, Pool, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
     SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 use super::clock::Ppm;
@@ -55,8 +55,8 @@ pub struct Params {
     pub starts: Starts,
     /// ZooKeeper's tick.
     pub tick: Duration,
-    /// How long Chubby holds a lock back after its holder has failed.
-    pub lockdelay: Duration,
+    /// How long a lock is held back after its holder has failed. `None`: the default of the service.
+    pub lockdelay: Option<Duration>,
     /// How many servers Redlock has: 3, 5 or 7.
     pub nodes: u8,
     /// How long a client of Redis or Redlock waits before it asks again, at the least.
@@ -85,7 +85,7 @@ pub struct Params {
     pub every: Duration,
     /// How long a client keeps the lock at the least, if it gets to its write.
     pub hold: Duration,
-    /// The time between two renewals. `None`: a third of the lease.
+    /// The time between two renewals. `None`: as the usual library of the service does.
     pub interval: Option<Duration>,
     /// How long a holder tries to renew before it gives up, from the start of the first renewal
     /// that fails. `None`: as the usual library of the service does.
@@ -94,6 +94,14 @@ pub struct Params {
     pub unlock: Unlock,
     /// What becomes of the lock of a client that is shut down.
     pub shutdown: Shutdown,
+    /// Whether ShedLock goes by the clock of the database, and not by those of its clients.
+    pub dbtime: bool,
+    /// How the connections to PostgreSQL are pooled.
+    pub pool: Pool,
+    /// How long PostgreSQL keeps the connection of a host that does not answer.
+    pub keepalive: Duration,
+    /// Whether a waiter of Kubernetes draws the waits that delay its takeover most.
+    pub unlucky: bool,
 }
 
 impl Default for Params {
@@ -118,7 +126,7 @@ impl Default for Params {
             job: JobOfA::Same,
             starts: Starts::default(),
             tick: Duration::from_secs(2),
-            lockdelay: Duration::ZERO,
+            lockdelay: None,
             nodes: 5,
             retry: Duration::from_millis(200),
             token: TokenSource::None,
@@ -137,6 +145,11 @@ impl Default for Params {
             deadline: None,
             unlock: Unlock::Confirmed,
             shutdown: Shutdown::Auto,
+            dbtime: false,
+            pool: Pool::Session,
+            // Linux waits two hours, and then sends nine probes (`tcp(7)`).
+            keepalive: Duration::from_secs(7_200 + 9 * 75),
+            unlucky: false,
         }
     }
 }
@@ -174,6 +187,7 @@ impl Params {
                 Policy::Any | Policy::Conditional | Policy::Idempotent => true,
                 Policy::Fencing => self.has_tokens(),
                 Policy::Value => self.has_values(),
+                Policy::Transaction => self.profile().has_transactions,
             }
     }
 
@@ -227,6 +241,8 @@ pub enum SetupError {
     NoTokens(ServiceKind),
     /// The storage was to compare lock values, and the service has none.
     NoValues(ServiceKind),
+    /// A write was to commit together with the lock, and the service is no SQL database.
+    NoTransactions(ServiceKind),
     /// The storage was to check something that writes of this workload do not carry.
     NoSuchCheck(Workload),
     /// A fault needs a client or a server that does not take part. This is the fault's place in the
@@ -244,6 +260,9 @@ impl fmt::Display for SetupError {
             }
             SetupError::NoValues(service) => {
                 write!(out, "{} has no lock value", service.word())
+            }
+            SetupError::NoTransactions(service) => {
+                write!(out, "{} is no SQL database", service.word())
             }
             SetupError::NoSuchCheck(workload) => {
                 write!(out, "the workload {} has no such check", workload.word())
@@ -289,7 +308,8 @@ impl Setup {
             ("faults", params.faults.iter().all(|fault| fault.is_in_range())),
             ("starts", params.starts.are_in_range()),
             ("tick", limits::TICK.contains(&params.tick)),
-            ("lockdelay", limits::LOCK_DELAY.contains(&params.lockdelay)),
+            ("lockdelay", params.lockdelay.is_none_or(|it| limits::LOCK_DELAY.contains(&it))),
+            ("keepalive", limits::KEEPALIVE.contains(&params.keepalive)),
             ("nodes", limits::NODES.contains(&params.nodes)),
             ("retry", limits::RETRY.contains(&params.retry)),
             ("slew", limits::SLEW.contains(&params.slew)),
@@ -305,11 +325,15 @@ impl Setup {
         match params.storage {
             Policy::Fencing if !params.has_tokens() => Err(SetupError::NoTokens(params.service)),
             Policy::Value if !params.has_values() => Err(SetupError::NoValues(params.service)),
+            Policy::Transaction if !params.profile().has_transactions => {
+                Err(SetupError::NoTransactions(params.service))
+            }
             policy if !params.allows(policy) => Err(SetupError::NoSuchCheck(params.workload)),
             Policy::Any
             | Policy::Fencing
             | Policy::Conditional
             | Policy::Value
+            | Policy::Transaction
             | Policy::Idempotent => Ok(Setup(params)),
         }
     }
@@ -342,7 +366,7 @@ impl Setup {
     /// What a client takes off its lease for clocks that run at different rates.
     pub fn drift_allowance(&self) -> Duration {
         match self.0.profile().protocol {
-            Protocol::Sessions(_) => Duration::ZERO,
+            Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
             Protocol::Keys(rules) => rules.drift_allowance,
         }
     }

@@ -68,7 +68,8 @@ impl Storage {
     /// Takes or refuses a write. `vouched` is what the lock service says about its token. If that
     /// matters and nobody answers, the write waits, and there is no verdict yet.
     pub fn write(&mut self, write: Write, vouched: Option<bool>) -> Option<EventKind> {
-        let asks = self.policy == Policy::Fencing && self.asks_service;
+        let asks = self.policy == Policy::Fencing && self.asks_service
+            || self.policy == Policy::Transaction;
         if asks && vouched.is_none() {
             self.waiting.push(write);
             return None;
@@ -93,6 +94,7 @@ impl Storage {
         let (highest, version, value) = (self.highest, self.version, self.lock_value);
         match self.policy {
             Policy::Any => None,
+            Policy::Transaction => (!vouched).then_some(Refusal::Transaction),
             Policy::Idempotent => {
                 write.period.filter(|it| self.received.contains(*it)).map(|_| Refusal::Duplicate)
             }
@@ -119,6 +121,7 @@ mod tests {
     fn storage(storage: Policy) -> Storage {
         let service = match storage {
             Policy::Value => ServiceKind::Redis,
+            Policy::Transaction => ServiceKind::Postgres,
             Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
                 ServiceKind::Chubby
             }

@@ -90,8 +90,8 @@ impl World {
         if self.is_over() {
             return false;
         }
-        if self.event_queue.next_at() > Some(self.faults.horizon) {
-            self.now = self.faults.horizon;
+        if self.event_queue.next_at() > Some(self.horizon()) {
+            self.now = self.horizon();
             return false;
         }
         let Some((at, scheduled)) = self.event_queue.next() else {
@@ -118,6 +118,11 @@ impl World {
             }
         }
         true
+    }
+
+    /// When the run ends at the latest. It waits for a keepalive that frees the lock.
+    fn horizon(&self) -> Time {
+        self.faults.horizon.max(self.service.timeout().unwrap_or_default())
     }
 
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {
@@ -192,6 +197,7 @@ impl World {
             service: &mut self.service,
             storage: &mut self.storage,
             clients: &mut self.clients,
+            is_service_down: self.outages > 0,
         };
         act(&mut actors, &mut context)
     }
@@ -201,6 +207,7 @@ struct Actors<'a> {
     service: &'a mut LockService,
     storage: &'a mut Storage,
     clients: &'a mut Vec<Client>,
+    is_service_down: bool,
 }
 
 impl Actors<'_> {
@@ -215,7 +222,7 @@ impl Actors<'_> {
     /// know.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
-        let vouched = self.service.vouches_for(client, write.token);
+        let vouched = self.service.vouches_for(&write).filter(|_| !self.is_service_down);
         let Some(verdict) = self.storage.write(write, vouched) else {
             context.emit(Node::Storage, EventKind::WriteWaits { client });
             return;

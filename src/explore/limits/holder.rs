@@ -3,7 +3,10 @@
 //! A fault is worst if it begins right before the holder would have done something. So it is tried
 //! before each step of the run.
 
-use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, setup, slowest, with_fault};
+use super::{
+    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, setup, slowest, with_fault,
+    with_shared_connection,
+};
 use crate::sim::{
     Anchor, Duration, Ended, Event, EventKind, Fault, FaultKind, JobOfA, Node, Observer, Params,
     Protocol, SLOWEST_SEED, Skip, Start, Time, Trace, Workload, World, limits,
@@ -97,7 +100,10 @@ impl Holder {
             Protocol::Sessions(rules) if disruption == Disruption::Outage => {
                 rules.connection.longest_reconnect()
             }
-            Protocol::Sessions(_) | Protocol::Keys(_) => Duration::ZERO,
+            Protocol::Sessions(_)
+            | Protocol::Keys(_)
+            | Protocol::Record(_)
+            | Protocol::Connection(_) => Duration::ZERO,
         };
         Holder {
             runs,
@@ -117,6 +123,12 @@ impl Holder {
     pub fn longest(&self) -> (Result<Duration, NoLimit>, Onset) {
         let mut longest = self.beyond_all_timers();
         let mut worst = Onset { run: self.runs[0], start: Start::At(Time::ZERO) };
+        if worst.run.is_pooled() {
+            return (
+                Err(NoLimit::Impossible),
+                Onset { run: with_shared_connection(worst.run), ..worst },
+            );
+        }
         for &run in &self.runs {
             let is_healthy = self.each_step(run, |world, at| {
                 if !self.keeps_lock(world, at, longest) {
@@ -151,10 +163,17 @@ impl Holder {
     }
 
     /// A holder that survives a fault of this length survives any. The last minute covers the ticks
-    /// of a service, and Chubby's grace period.
+    /// of a service.
     fn beyond_all_timers(&self) -> Duration {
         let run = self.runs[0];
-        run.finite_lease() * 2 + run.deadline.unwrap_or_default() + Duration::from_secs(60)
+        let silence = match run.profile().protocol {
+            Protocol::Sessions(rules) => rules.given_up.more,
+            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
+        };
+        silence
+            + run.finite_lease() * 2
+            + run.deadline.unwrap_or_default()
+            + Duration::from_secs(60)
     }
 
     /// Visits the run before each of the holder's steps. Returns whether all visits returned true,
@@ -164,7 +183,7 @@ impl Holder {
         let (start, lease) = (run.starts.of(A), run.profile().granted_lease);
         let steady = start + lease * u64::from(run.clients)..start + setup(run).job(A).work - lease;
         let mut world = World::new(setup(without_waiter(run)));
-        let mut monitor = LeaseMonitor::new(self.disruption);
+        let mut monitor = LeaseMonitor::new(self.disruption, &self.runs[0]);
         let mut visits = 0;
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
@@ -193,7 +212,8 @@ impl Holder {
         if length.is_zero() {
             return true;
         }
-        let (mut world, mut monitor) = (world.clone(), LeaseMonitor::new(self.disruption));
+        let (mut world, mut monitor) =
+            (world.clone(), LeaseMonitor::new(self.disruption, &self.runs[0]));
         world.inject(at, self.disruption.lasting(length), &mut monitor);
         // The first answer after the freeze can be an old one. With the second, the holder has
         // recovered.
@@ -239,14 +259,22 @@ fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
 /// Watches whether the holder keeps its lock until it releases it.
 struct LeaseMonitor {
     disruption: Disruption,
+    /// Then the lock counts as lost when its lease is over: a waiter could look at just that time.
+    is_timed_by_waiters: bool,
     has_lock: bool,
     renewals: u32,
     is_kept: Option<bool>,
 }
 
 impl LeaseMonitor {
-    fn new(disruption: Disruption) -> LeaseMonitor {
-        LeaseMonitor { disruption, has_lock: false, renewals: 0, is_kept: None }
+    fn new(disruption: Disruption, run: &Params) -> LeaseMonitor {
+        LeaseMonitor {
+            disruption,
+            is_timed_by_waiters: run.is_timed_by_waiters(),
+            has_lock: false,
+            renewals: 0,
+            is_kept: None,
+        }
     }
 }
 
@@ -259,6 +287,7 @@ impl Observer for LeaseMonitor {
         self.renewals += u32::from(matches!(event.kind, EventKind::Extended { .. }));
         self.is_kept = self.is_kept.or(match event.kind {
             EventKind::Ended { client: A, why } => Some(why == Ended::Released),
+            EventKind::PromiseOver if self.is_timed_by_waiters => Some(false),
             EventKind::Lingers { .. } => Some(true),
             // The work is done, whenever the release gets through.
             EventKind::Releasing if self.disruption == Disruption::Outage => Some(true),

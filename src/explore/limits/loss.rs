@@ -1,7 +1,7 @@
 //! Whether one fault can lose data. For a scheduled job, the loss is an e-mail that is sent twice.
 
 use super::holder::Onset;
-use super::{A, B, MICROSECOND, aligned, first, setup, with_fault};
+use super::{A, B, MICROSECOND, aligned, first, setup, with_fault, with_shared_connection};
 use crate::sim::{
     Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, Route, ServerId,
     Start, Starts, Time, Trace, Workload, limits,
@@ -47,6 +47,9 @@ pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Los
     let is_scheduled = lock.workload == Workload::Cron;
     if is_scheduled && loses(&Params { starts, ..lock }) {
         return Loss::WithoutFault(Params { starts, ..lock });
+    }
+    if lock.is_pooled() && loses(&with_shared_connection(lock)) {
+        return Loss::WithoutFault(with_shared_connection(lock));
     }
     if loses(&lock) {
         return Loss::WithoutFault(lock);
@@ -116,7 +119,9 @@ fn with_prompt_waiter(run: Params) -> Option<Params> {
 /// on writes alone does not help either.
 fn until_next_read(onset: Onset) -> Duration {
     // Only the first read counts, so a leader need not write on.
-    let run = onset.frozen_for(onset.run.finite_lease() + Duration::from_secs(180));
+    let run = onset.frozen_for(
+        onset.run.finite_lease() + onset.run.profile().handover + Duration::from_secs(180),
+    );
     let renew = run.renewal();
     let trace = Trace::of(setup(Params { workload: Workload::Update, renew, ..run }));
     let first = |client, is: fn(EventKind) -> bool| {

@@ -12,8 +12,8 @@ pub use words::{ASSUMPTIONS, Row};
 
 use crate::link::Query;
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
-    Starts, Time, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Protocol, Renewal, Scenario,
+    Setup, Starts, Time, World, limits,
 };
 use holder::{Disruption, Holder};
 
@@ -176,9 +176,17 @@ pub(crate) fn worst_freeze(setup: &Setup) -> Params {
 }
 
 fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
+    if !lock.has_lease() {
+        return None;
+    }
     let longest = limits::LEASE.end().as_millis() / 1_000;
     let holder = |lease| Holder::new(Params { lease, ..lock }, Disruption::Freeze);
-    let survives = |seconds: &u64| holder(Duration::from_secs(*seconds)).survives(freeze);
+    // Advice must not turn settings that the library accepts into ones that it refuses.
+    let is_allowed = |lease| is_accepted(Params { lease, ..lock }) || !is_accepted(lock);
+    let survives = |seconds: &u64| {
+        let lease = Duration::from_secs(*seconds);
+        (lease > lock.lease || is_allowed(lease)) && holder(lease).survives(freeze)
+    };
     // Runs with a long lease are slow, so short ones are tried first.
     let powers = (0..=longest.ilog2()).map(|power| 1 << power);
     let mut enough = powers.chain([longest]).find(survives)?;
@@ -188,7 +196,7 @@ fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
         if survives(&middle) { enough = middle } else { too_short = middle }
     }
     // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
-    let fits = |&lease: &Duration| covers(holder(lease).longest().0, freeze);
+    let fits = |&lease: &Duration| is_allowed(lease) && covers(holder(lease).longest().0, freeze);
     let lease = (enough..=longest).take(120).map(Duration::from_secs).find(fits)?;
     // A service may grant more than was asked for.
     let lease = lease.max(Params { lease, ..lock }.profile().granted_lease);
@@ -220,6 +228,23 @@ fn aligned(run: Params, elapsed: Duration) -> Params {
         )
     };
     Params { starts: setup(run).clients().fold(run.starts, later), ..run }
+}
+
+/// The run in which a pool gives B the connection that has just got the lock for A. The first
+/// draw of the default seed does that.
+fn with_shared_connection(lock: Params) -> Params {
+    Params { seed: 0, starts: Starts::default().with(B, MICROSECOND), ..slowest(lock) }
+}
+
+/// Whether the library starts with these settings. client-go checks them (`NewLeaderElector`).
+fn is_accepted(lock: Params) -> bool {
+    let profile = lock.profile();
+    match profile.protocol {
+        Protocol::Record(rules) => {
+            rules.retry_jitter < rules.deadline && rules.deadline < profile.granted_lease
+        }
+        Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Connection(_) => true,
+    }
 }
 
 fn with_fault(run: Params, fault: Fault) -> Params {

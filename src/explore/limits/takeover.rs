@@ -4,7 +4,7 @@ use super::{
     A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, first, setup, slowest, with_fault,
 };
 use crate::sim::{
-    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, ServiceOption, Start,
+    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, Start, Time,
     Workload, limits,
 };
 
@@ -13,33 +13,27 @@ const SEEDS: u32 = 256;
 
 /// The holder dies right after it has asked for a whole lease. The next client just misses its end.
 pub fn longest(lock: Params) -> Limit {
-    let (lock, excess) = (slowest(Params { clients: 2, ..lock }), excess_delay(lock));
+    // With jitter, a waiter's polls can come closer to the end of a lease than on any steady network.
+    let has_margin = lock.is_timed_by_waiters() && !lock.jitter.is_zero();
+    let margin = if has_margin {
+        (lock.latency + lock.jitter) * 2 + excess_delay(lock)
+    } else {
+        Duration::ZERO
+    };
+    let (lock, excess) = (slowest(Params { clients: 2, ..lock }), excess_delay(lock) + margin);
     let profile = lock.profile();
-    let lease = lock.finite_lease();
-    let lock = aligned(lock, (lease + lock.latency).saturating_sub(MICROSECOND));
-    let crash = lock.starts.of(A) + MICROSECOND;
-    let mut run =
-        with_fault(lock, Fault { start: Start::At(crash), kind: FaultKind::Crash { client: A } });
-    match profile.protocol {
-        Protocol::Sessions(_) if lock.workload != Workload::Cron => {}
-        Protocol::Sessions(_) | Protocol::Keys(_) => {
-            let expiry =
-                first(run, |kind| matches!(kind, EventKind::Ended { .. })).unwrap_or(crash + lease);
-            let delay = if lock.has_option(ServiceOption::LockDelay) {
-                lock.lockdelay
-            } else {
-                Duration::ZERO
-            };
-            let mut start = (expiry + delay - run.latency - MICROSECOND).as_micros();
-            if lock.workload == Workload::Cron {
-                // B's timer fires in the first period, but after A's.
-                start = crash.as_micros()
-                    + start.saturating_sub(crash.as_micros()) % lock.every.as_micros();
-            }
-            run.starts = run.starts.with(B, Duration::from_micros(start).min(*limits::START.end()));
-        }
+    let (run, crash) = worst_crash(aligned(
+        lock,
+        (lock.finite_lease() + lock.latency).saturating_sub(MICROSECOND),
+    ));
+    let waits_at_random =
+        lock.workload != Workload::Cron && lock.expires() && !lock.is_timed_by_waiters();
+    if lock.is_pooled() {
+        // The pool keeps the lock. Only chance lets the next client in.
+        let mut runs = (0..SEEDS).map(|seed| Params { seed, ..run });
+        let witness = runs.find(|it| Outcome::of(setup(*it)).waits.is_empty()).unwrap_or(run);
+        return Limit { length: Err(NoLimit::Unbounded), witness };
     }
-    let waits_at_random = lock.workload != Workload::Cron && lock.lease.finite().is_some();
     let mut longest = Limit { length: Ok(Duration::ZERO), witness: run };
     for seed in 0..if profile.is_random && waits_at_random { SEEDS } else { 1 } {
         let witness = Params { seed, ..run };
@@ -55,4 +49,58 @@ pub fn longest(lock: Params) -> Limit {
         }
     }
     longest
+}
+
+/// The run with the worst crash, and the time of that.
+fn worst_crash(lock: Params) -> (Params, Time) {
+    let protocol = lock.profile().protocol;
+    let crash = lock.starts.of(A)
+        + MICROSECOND
+        + match protocol {
+            Protocol::Sessions(_) | Protocol::Keys(_) => Duration::ZERO,
+            // The holder reads the record first.
+            Protocol::Record(_) => lock.latency * 2,
+            Protocol::Connection(_) => lock.latency,
+        };
+    let at_crash = |kind| Fault { start: Start::At(crash), kind };
+    let mut run = with_fault(lock, at_crash(FaultKind::Crash { client: A }));
+    let waits = lock.workload != Workload::Cron;
+    let start = match protocol {
+        Protocol::Sessions(rules)
+            if waits && (rules.delay_retry.is_zero() || rules.lock_delay.is_zero()) =>
+        {
+            run.starts.of(B)
+        }
+        Protocol::Sessions(_) | Protocol::Keys(_) => just_too_early(run, crash),
+        Protocol::Record(_) => {
+            // B reads just before A's update arrives, and sees that only at its next poll.
+            run.unlucky = true;
+            crash - MICROSECOND * 2
+        }
+        Protocol::Connection(_) => {
+            // The whole host is gone, so nothing closes the connection.
+            run.faults.push(at_crash(FaultKind::Partition {
+                client: A,
+                server: None,
+                length: None,
+            }));
+            if waits { run.starts.of(B) } else { just_too_early(run, crash) }
+        }
+    };
+    run.starts = run.starts.with(B, start.since(Time::ZERO).min(*limits::START.end()));
+    (run, crash)
+}
+
+/// The start with which a try of B arrives a microsecond before the lock is free.
+fn just_too_early(run: Params, crash: Time) -> Time {
+    let expiry = first(run, |kind| matches!(kind, EventKind::Ended { .. }))
+        .unwrap_or(crash + run.finite_lease());
+    let start = expiry + run.lock_delay() - run.latency - MICROSECOND;
+    match run.workload {
+        // B's timer fires in the first period, but after A's.
+        Workload::Cron => {
+            crash + Duration::from_micros(start.since(crash).as_micros() % run.every.as_micros())
+        }
+        Workload::Update | Workload::Leader => start,
+    }
 }

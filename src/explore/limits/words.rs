@@ -2,7 +2,7 @@
 
 use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report};
 use crate::show::phrases::seconds;
-use crate::show::words::{exact, unbroken};
+use crate::show::words::{exact, service_words, unbroken};
 use crate::sim::{Duration, Params, Workload};
 
 /// What all limits assume.
@@ -56,6 +56,7 @@ impl Report {
     /// The main answer, and what follows from it.
     pub fn summary(&self) -> (String, String) {
         let freeze = format!("A freeze of {}", in_units(self.freeze));
+        let lock = self.lease.witness;
         let sends = self.is_scheduled();
         let title = match self.own.loss {
             Loss::WithoutFault(_) if sends => {
@@ -72,6 +73,9 @@ impl Report {
             _ => format!("{freeze} can cost you the lock."),
         };
         let data = match self.own.loss {
+            _ if lock.is_pooled() => {
+                "Clients share the connection that has the lock. Give the lock a connection of its own."
+            }
             Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
             _ if sends => "No lease rules out a second e-mail. An idempotency key does.",
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
@@ -85,6 +89,7 @@ impl Report {
         };
         let lease = match (&self.fitting, self.with_renewal) {
             (Some(_), _) => String::new(),
+            (None, _) if !lock.has_lease() => String::new(),
             (None, renewed) => {
                 let longest = seconds(self.lease.witness.profile().granted_lease);
                 let renewed =
@@ -97,7 +102,9 @@ impl Report {
         } else {
             ""
         };
-        (title, format!("{data}{lease}{warning}"))
+        let note = service_words(lock.service).limits.filter(|_| !lock.is_pooled());
+        let note = note.map(|note| format!(" {note}")).unwrap_or_default();
+        (title, format!("{data}{lease}{warning}{note}"))
     }
 
     /// The answers for one lease.

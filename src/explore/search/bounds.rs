@@ -16,7 +16,7 @@ choices! {
         Delay = "delay",
         /// A client and the lock service, or one of its servers, cannot talk.
         Partition = "cut",
-        /// The clock of a lock server is set forward.
+        /// The clock of a lock server is set forward, or of a client if leases go by that.
         Jump = "jump",
         /// A lock server dies and comes back without its memory.
         Restart = "restart",
@@ -67,7 +67,7 @@ impl SearchedFault {
             SearchedFault::Crash => "a crash of a client",
             SearchedFault::Delay => "a late write",
             SearchedFault::Partition => "a lost connection to the lock service",
-            SearchedFault::Jump => "a jump of a lock server’s clock",
+            SearchedFault::Jump => "a jump of a clock that ends leases",
             SearchedFault::Restart => "a lock server that forgets everything",
             SearchedFault::Failover => "a failover of the lock service",
             SearchedFault::Lose => "a lost message",
@@ -303,6 +303,7 @@ fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
         | SearchedFault::Stop
         | SearchedFault::Revoke => true,
         SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
+        SearchedFault::Back if setup.params().goes_by_client_clocks() => true,
         // Most clients never look at their clock.
         SearchedFault::Back => {
             let looks = setup.clients().map(|client| setup.job(client));

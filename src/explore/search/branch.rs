@@ -46,6 +46,8 @@ pub struct Branch {
     alike: Servers,
     /// Whether the workload repeats. Then the time of a fault also decides when the run ends.
     repeats: bool,
+    /// Whether the server notices a crash or a cut by itself, so that its exact time matters.
+    watches_connections: bool,
     /// What may have happened since the place before.
     since: Activity,
     /// How many schedules it stands for.
@@ -63,6 +65,7 @@ impl Branch {
             alike: Servers::alike(&setup),
             since: Activity { clients: Clients::ALL, service: true, storage: true },
             repeats: setup.params().workload != Workload::Update,
+            watches_connections: !setup.params().has_lease(),
             weight: 1,
         }
     }

@@ -136,6 +136,9 @@ impl Scope {
                 };
                 clients().flat_map(cuts).collect()
             }
+            SearchedFault::Jump if self.base.params().goes_by_client_clocks() => {
+                self.clock_faults(Direction::Ahead)
+            }
             SearchedFault::Jump => {
                 let jumps = |server| self.jumps().map(|by| FaultKind::Jump { server, by });
                 servers().flat_map(jumps).collect()
@@ -147,11 +150,7 @@ impl Scope {
                 };
                 servers().flat_map(restarts).collect()
             }
-            SearchedFault::Back => {
-                let to = Direction::Back;
-                let back = |client| self.jumps().map(|by| FaultKind::SetClock { client, to, by });
-                clients().flat_map(back).collect()
-            }
+            SearchedFault::Back => self.clock_faults(Direction::Back),
             SearchedFault::Outage => vec![FaultKind::Outage { length: longest }],
             SearchedFault::Hang => clients()
                 .flat_map(|client| {
@@ -178,6 +177,11 @@ impl Scope {
                 clients().flat_map(losses).collect()
             }
         }
+    }
+
+    fn clock_faults(&self, to: Direction) -> Vec<FaultKind> {
+        let set = |client| self.jumps().map(|by| FaultKind::SetClock { client, to, by });
+        self.base.clients().flat_map(set).collect()
     }
 
     /// How far it goes in a few sentences.

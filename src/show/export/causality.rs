@@ -278,7 +278,9 @@ impl<'a> Past<'a> {
     /// once; whoever asks again asks whether its turn has come.
     fn question(&self, client: ClientId, now: Time) -> Option<usize> {
         match self.setup.params().profile().protocol {
-            Protocol::Keys(_) => self.sent_by(&self.asked, client, now),
+            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => {
+                self.sent_by(&self.asked, client, now)
+            }
             Protocol::Sessions(_) => self.asked[client.index()].first().copied(),
         }
     }

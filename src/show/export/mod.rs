@@ -33,9 +33,11 @@ pub fn file_name(query: &Query, ending: &str) -> String {
     let (service, scenario) = (settled.service.word(), settled.scenario.word());
     let storage = match settled.storage {
         Policy::Any => String::new(),
-        Policy::Fencing | Policy::Conditional | Policy::Value | Policy::Idempotent => {
-            ["-", settled.storage.word()].concat()
-        }
+        Policy::Fencing
+        | Policy::Conditional
+        | Policy::Value
+        | Policy::Idempotent
+        | Policy::Transaction => ["-", settled.storage.word()].concat(),
     };
     format!("lock-{service}-{scenario}{storage}.{ending}")
 }

@@ -306,10 +306,11 @@ impl Drawing<'_> {
         if self.view.form == Form::Thin {
             return;
         }
+        let what = if self.run.setup().params().has_lease() { "a lease" } else { "the lock" };
         let names = crate::show::words::clients(&double.clients);
         let words = vec![
-            format!("{names} both have a lease"),
-            "both have a lease".into(),
+            format!("{names} both have {what}"),
+            format!("both have {what}"),
             "both have it".into(),
             "both".into(),
         ];

@@ -29,7 +29,9 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
                 client.renewals.push(at);
             }
             EventKind::Read { .. } => client.read = Some(at),
-            EventKind::PromiseOver => client.lease_over = Some(at),
+            EventKind::PromiseOver if trace.setup.params().has_lease() => {
+                client.lease_over = Some(at)
+            }
             EventKind::LearnedLoss { heeded: true, .. } => client.learned = Some(at),
             EventKind::Paused { length } => {
                 client.freezes.push(Interval { from: at, to: at + length });
@@ -198,8 +200,8 @@ pub fn end(trace: &Trace) -> Time {
     });
     let end = cuts.chain([last, SHORTEST]).max().unwrap_or(SHORTEST);
     // A lock that stays with an idle holder is shown for longer than a lease.
-    let is_stranded = trace.setup.params().lease.finite().is_none()
-        || trace.events.iter().any(|it| it.kind == EventKind::Hung);
+    let is_stranded =
+        !trace.setup.params().expires() || trace.events.iter().any(|it| it.kind == EventKind::Hung);
     let is_scheduled = trace.setup.params().workload == Workload::Cron;
     if trace.outcome.ending == Ending::Deadlock && is_stranded && !is_scheduled {
         return end.max(trace.end);

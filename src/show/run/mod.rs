@@ -149,6 +149,14 @@ impl Run {
         own.unwrap_or(self.client(self.turns[turn].client))
     }
 
+    /// Whether a turn began with a renewal of client-go that took a lost lock again.
+    pub(crate) fn is_retaken(&self, turn: &Turn) -> bool {
+        let client = self.client_at(turn.client, turn.span.from);
+        self.setup().params().is_timed_by_waiters()
+            && client.lost.is_some_and(|lost| lost < turn.span.from)
+            && turn.span.from < client.done
+    }
+
     /// How many servers there are, if there are several.
     pub fn servers(&self) -> Option<usize> {
         Some(usize::from(self.setup().servers())).filter(|&servers| servers > 1)

@@ -251,7 +251,9 @@ impl CaptionWriter<'_> {
         } else if is_gone {
             format!("{id} wakes up, and thinks the lock is still its own.")
         } else if self.run.is_lease_over(id, at) {
-            format!("{id} wakes up before {service} has noticed.")
+            let who =
+                if self.run.setup().params().is_timed_by_waiters() { "a waiter" } else { service };
+            format!("{id} wakes up before {who} has noticed.")
         } else {
             format!("{id} wakes up in time.")
         };
@@ -324,6 +326,11 @@ impl CaptionWriter<'_> {
                 let caption = format!("The new server thinks that {client} still has the lock.");
                 usual(BeatKind::Fault, at, caption)
             }
+            EventKind::StaysLocked { client, missed: true } => usual(
+                BeatKind::Fault,
+                at,
+                format!("{client} unlocks on another connection. The lock stays."),
+            ),
             EventKind::OutageBegan => {
                 great(BeatKind::Fault, at, format!("{service} is down. Nobody gets an answer."))
             }

@@ -4,7 +4,7 @@ use super::captions::{CaptionWriter, INSTANT, great, usual};
 use super::{Beat, BeatKind, Message, Weight};
 use crate::show::phrases::{number, seconds};
 use crate::show::run::Turn;
-use crate::sim::{ClientId, Ended, Time, Workload};
+use crate::sim::{ClientId, Ended, Protocol, Time, Workload};
 
 impl CaptionWriter<'_> {
     pub fn granted(&self, event: usize, id: ClientId, at: Time) -> Option<Beat> {
@@ -14,6 +14,13 @@ impl CaptionWriter<'_> {
         let client = run.holder(place);
         if let Some(beat) = self.granted_unheard(client, place) {
             return Some(beat);
+        }
+        if run.is_retaken(turn) {
+            return Some(great(
+                BeatKind::Client,
+                at,
+                format!("{id}’s library takes the lock again, and tells {id} nothing."),
+            ));
         }
         let got = client.got.filter(|_| client.turn == Some(place))?;
         let before = place.checked_sub(1).map(|before| &run.turns[before]);
@@ -59,6 +66,9 @@ impl CaptionWriter<'_> {
         let Some(before) = before else {
             return match (part, run.checked_token(turn)) {
                 (Some(part), _) => format!("{id} gets the lock from {part}. That is enough."),
+                (None, None) if !run.setup().params().has_lease() => {
+                    format!("{id} gets the lock. It lasts as long as the connection.")
+                }
                 (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
                 (None, Some(token)) => {
                     format!("{id} gets the lock on a lease of {lease}, and token {token}.")
@@ -108,6 +118,36 @@ impl CaptionWriter<'_> {
                 let caption = format!("{by} gives the lock back. But it is {id}’s by now.");
                 return Some(great(BeatKind::Client, at, caption));
             }
+            Ended::Disconnected => {
+                return Some(great(
+                    BeatKind::End,
+                    at,
+                    format!("{service} sees that {id}’s connection is gone."),
+                ));
+            }
+            Ended::Shared => {
+                return Some(great(
+                    BeatKind::Fault,
+                    at,
+                    format!("The pool hands out the connection that has {id}’s lock."),
+                ));
+            }
+            Ended::Expired
+                if run.setup().params().goes_by_client_clocks() && !run.is_lease_over(id, at) =>
+            {
+                return Some(great(
+                    BeatKind::End,
+                    at,
+                    format!("The clocks differ, so {id}’s lease looks over."),
+                ));
+            }
+            Ended::Revoked if matches!(run.setup().params().profile().protocol, Protocol::Sessions(rules) if rules.holder_watches) => {
+                return Some(great(
+                    BeatKind::Fault,
+                    at,
+                    format!("Somebody takes the lock from {id}."),
+                ));
+            }
             Ended::Revoked => {
                 return Some(great(
                     BeatKind::Fault,
@@ -140,6 +180,8 @@ impl CaptionWriter<'_> {
             && client.answered.is_none_or(|answered| answered > at + INSTANT * 100);
         let caption = if client.crashed.is_some_and(|crashed| crashed < at) {
             "The lease runs out.".into()
+        } else if gave_up && run.setup().params().is_timed_by_waiters() {
+            "The waiter has seen no renewal for a whole lease.".into()
         } else if gave_up {
             format!("{service} ends the lease.")
         } else if client.done <= over {

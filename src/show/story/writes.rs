@@ -40,6 +40,9 @@ impl CaptionWriter<'_> {
             {
                 format!("{id}’s data arrives, after its release.")
             }
+            None if saved.late && !self.run.setup().params().has_lease() => {
+                format!("{id}’s data arrives without the lock.")
+            }
             None if saved.late => format!("{id} saves its data, after its lease."),
             None if is_slow => format!("{id}’s data arrives."),
             None if saved.parts.len() > 1 => {
@@ -70,10 +73,14 @@ impl CaptionWriter<'_> {
             _ if refused.write.period.is_some() => {
                 format!("{id}’s token is too old. The receiver drops its e-mail.")
             }
+            Refusal::Transaction => format!("{id}’s lock is gone, so its write cannot commit."),
             _ if !refused.late => match last {
                 Some(last) if run.has_lock(id, refused.at) => format!(
                     "{id} has the lock. But {last}’s data came first, so the storage refuses."
                 ),
+                Some(last) if !run.setup().params().has_lease() => {
+                    format!("{last}’s data came first, so the storage refuses {id}’s.")
+                }
                 Some(last) => format!(
                     "{id}’s lease is not over. But {last}’s data came first, so the storage refuses."
                 ),

@@ -103,6 +103,7 @@ fn setting(run: &Run, key: &Key) -> Option<String> {
         "job" if params.job == JobOfA::Checks => "A checked its lease".into(),
         "job" => format!("A’s work took {}", seconds(params.pause)),
         "work" => format!("the work took {}", seconds(params.work)),
+        "pool" => "the lock belonged to a pooled connection".into(),
         "unlock" => "the lock was released before the commit".into(),
         "every" => format!("the job was due every {}", seconds(params.every)),
         "hold" => format!("the minimum hold was {}", seconds(params.hold)),

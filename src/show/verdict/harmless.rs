@@ -75,7 +75,7 @@ fn refusal(run: &Run, refused: &Refused) -> String {
         (Refusal::Version { .. }, _) => format!("{client} had read an older version"),
         (Refusal::Value { .. }, _) => "another client had read since".into(),
         (Refusal::Duplicate, _) => "it had seen its key".into(),
-        (Refusal::Sequencer, _) => format!("{client}’s lock was gone"),
+        (Refusal::Sequencer | Refusal::Transaction, _) => format!("{client}’s lock was gone"),
     };
     let late = if refused.late { "late " } else { "" };
     let retried = run.saved.iter().any(|it| it.write.client == client && it.event > refused.event);
@@ -141,7 +141,9 @@ fn crash(run: &Run, dead: &ClientAttempt) -> String {
     let waiter = || {
         let crashed = dead.crashed?;
         let index = run.turns.iter().position(|turn| {
-            turn.client == dead.id && turn.span.to > crashed && turn.why == Some(Ended::Expired)
+            turn.client == dead.id
+                && turn.span.to > crashed
+                && matches!(turn.why, Some(Ended::Expired | Ended::Disconnected))
         })?;
         let next = run.tries().find(|client| client.turn == Some(index + 1))?;
         let asked = next.asked.filter(|asked| *asked < run.turns[index].span.to)?;

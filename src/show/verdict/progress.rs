@@ -21,7 +21,12 @@ pub fn duplicate(run: &Run) -> Option<String> {
         Ended::Expired if first.lost.is_some() => {
             format!("{id}’s lease ended before {id} was done")
         }
-        Ended::Expired | Ended::Forgotten | Ended::Revoked | Ended::Deleted { .. } => {
+        Ended::Shared => return Some(format!(" {} got it on the same connection.", second.id)),
+        Ended::Disconnected
+        | Ended::Expired
+        | Ended::Forgotten
+        | Ended::Revoked
+        | Ended::Deleted { .. } => {
             format!("{id}’s lock ended after {}", about(turn.span.length()))
         }
     };
@@ -51,7 +56,10 @@ pub fn missed(run: &Run) -> String {
 /// Why the lock never becomes free, if it does not.
 pub fn stranded(run: &Run) -> Option<String> {
     let id = run.turns.last().filter(|turn| turn.span.to == NEVER)?.client;
-    if run.setup().params().lease.finite().is_none() {
+    if run.setup().params().is_pooled() {
+        return Some(" The lock stays until the pool closes its connection.".into());
+    }
+    if !run.setup().params().expires() {
         return Some(format!(" {id}’s lock never expires."));
     }
     let holder = run.client_at(id, NEVER);

@@ -19,3 +19,4 @@ pub use names::{
     stored_name, unbroken, why_unavailable, workload_name,
 };
 pub(crate) use names::{grouped, rounded, server_name};
+pub(crate) use services::service_words;

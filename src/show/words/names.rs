@@ -34,6 +34,7 @@ pub fn why_unavailable(policy: Policy, params: &Params) -> Option<&'static str> 
         _ if params.allows(policy) => None,
         Policy::Fencing => words.without_tokens,
         Policy::Value => words.without_values,
+        Policy::Transaction => Some("This lock is not in a SQL database."),
         Policy::Any | Policy::Conditional | Policy::Idempotent => None,
     }
 }
@@ -66,6 +67,7 @@ pub fn policy_name(policy: Policy) -> &'static str {
         Policy::Fencing => "fencing tokens",
         Policy::Conditional => "versions",
         Policy::Value => "lock values",
+        Policy::Transaction => "locks at commit",
         Policy::Idempotent => "idempotency keys",
     }
 }

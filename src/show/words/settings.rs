@@ -4,7 +4,7 @@
 use crate::link::{Key, Query, Value, faults};
 use crate::show::words::{exact, instant, policy_name, scenario_name, service_name, workload_name};
 use crate::sim::{
-    ClockSetting, JobOfA, Policy, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
+    ClockSetting, JobOfA, Policy, Pool, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
     SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 
@@ -36,6 +36,10 @@ pub fn name(key: &str) -> Option<&'static str> {
         "retry" => "Delay between tries",
         "tick" => "ZooKeeper’s tick",
         "lockdelay" => "Lock-delay",
+        "dbtime" => "Use the database’s clock",
+        "pool" => "Connection pool",
+        "keepalive" => "A silent host is dropped after",
+        "unlucky" => "Waiters draw the worst waits",
         "nodes" => "Servers",
         "token" => "Fencing token",
         "release" => "Giving the lock back",
@@ -99,6 +103,10 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             Shutdown::Auto => "Does as its library does",
             Shutdown::Release => "Releases its lock",
             Shutdown::Keep => "Leaves its lock behind",
+        },
+        "pool" => match Pool::from_word(word)? {
+            Pool::Session => "None, or by session",
+            Pool::Transaction => "PgBouncer, by transaction",
         },
         "token" => match TokenSource::from_word(word)? {
             TokenSource::None => "None",

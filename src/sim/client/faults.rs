@@ -1,7 +1,8 @@
 //! What faults do to a client.
 
-use super::{Client, Input, Phase};
+use super::{Client, Input, LockClient, Phase};
 use crate::sim::choice::ClockSetting;
+use crate::sim::clock::ClientClock;
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
 use crate::sim::fault::Direction;
@@ -46,16 +47,47 @@ impl Client {
     /// The client dies. What it has sent is on its way and arrives.
     pub fn crash(&mut self, context: &mut Context) {
         if !self.is_over() {
-            self.phase = Phase::Dead;
             context.emit(Node::Client(self.id), EventKind::Crashed);
+            self.exit(context);
+        }
+    }
+
+    fn exit(&mut self, context: &mut Context) {
+        let was_releasing = matches!(self.phase, Phase::Releasing | Phase::Idle);
+        self.phase = Phase::Dead;
+        if let LockClient::Connection(lock) = &mut self.protocol {
+            lock.close(context);
+            // No lease outlives the process.
+            if let Some(hold) = &mut self.hold {
+                hold.until = context.now;
+                if !was_releasing {
+                    self.note_end_of_promise(context);
+                }
+            }
+        }
+    }
+
+    /// The kernel of a dead process goes on closing its connection.
+    pub(super) fn after_exit(&mut self, input: Input, context: &mut Context) {
+        if let LockClient::Connection(lock) = &mut self.protocol {
+            match input {
+                Input::Timer(timer) => lock.on_timer(timer, context),
+                Input::Message { message, .. } => lock.on_message(message, context),
+                Input::HangOver | Input::Stop => None,
+            };
         }
     }
 
     /// The clock of its machine is set. A monotonic clock changes only if that is done little by
-    /// little.
-    pub fn set_clock(&mut self, to: Direction, by: Duration, context: &mut Context) {
+    /// little. Returns the clock if it has changed.
+    pub fn set_clock(
+        &mut self,
+        to: Direction,
+        by: Duration,
+        context: &mut Context,
+    ) -> Option<ClientClock> {
         if self.is_over() {
-            return;
+            return None;
         }
         let params = context.setup.params();
         let rate = (params.clock == ClockSetting::Slew).then_some(params.slew);
@@ -65,6 +97,12 @@ impl Client {
             self.clock.set(context.now, to, by, rate);
             self.schedule_clock_check(context);
         }
+        notices.then_some(self.clock)
+    }
+
+    /// Whether its clock was ever set.
+    pub fn has_set_clock(&self) -> bool {
+        self.clock.was_set()
     }
 
     /// Its work stands still from now on.
@@ -101,7 +139,7 @@ impl Client {
         let releases = context.setup.params().releases_at_shutdown();
         context.emit(Node::Client(self.id), EventKind::Stopped { releases });
         match self.phase {
-            _ if !releases => self.phase = Phase::Dead,
+            _ if !releases => self.exit(context),
             Phase::Idle | Phase::StartingOver { .. } => self.on_released(context),
             Phase::Releasing | Phase::Draining | Phase::Done | Phase::Dead => {}
             Phase::Writing => self.phase = Phase::Draining,

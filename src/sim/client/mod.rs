@@ -1,9 +1,11 @@
 //! A client. Its `protocol` holds the lock, and its `workload` uses it.
 
+mod connection;
 mod faults;
 mod keys;
 mod lease;
 mod protocol;
+mod record;
 mod sessions;
 mod workload;
 
@@ -200,9 +202,13 @@ impl Client {
             && matches!(self.protocol, LockClient::Keys(_))
     }
 
-    /// Whether a request for a key is neither answered nor given up.
+    /// Whether a request for a key is neither answered nor given up, or a connection is still open.
     pub fn awaits_answer(&self) -> bool {
-        matches!(&self.protocol, LockClient::Keys(lock) if lock.awaits_answer())
+        match &self.protocol {
+            LockClient::Keys(lock) => lock.awaits_answer(),
+            LockClient::Connection(lock) => lock.is_open(),
+            LockClient::Sessions(_) | LockClient::Record(_) => false,
+        }
     }
 
     /// The last period for which it asked for the lock.
@@ -240,6 +246,7 @@ impl Client {
 
     fn take(&mut self, input: Input, context: &mut Context) {
         if self.is_over() {
+            self.after_exit(input, context);
         } else if self.pauses > 0 {
             self.deferred.push(input);
         } else {
@@ -301,7 +308,7 @@ impl Client {
                 self.on_lock_event(lock_event, context);
             }
             Input::Message { from: Node::Server(server), message } => {
-                let lock_event = self.protocol.on_message(server, message, context);
+                let lock_event = self.protocol.on_message(server, message, &self.clock, context);
                 self.on_lock_event(lock_event, context);
             }
             // A client that gave up meanwhile does not begin its work any more.

@@ -1,7 +1,10 @@
 //! The client's side of the protocol with the lock service, whichever it is.
 
+use super::connection::ConnectionLock;
 use super::keys::KeyLock;
+use super::record::RecordLock;
 use super::sessions::SessionLock;
+use crate::sim::clock::ClientClock;
 use crate::sim::context::Context;
 use crate::sim::event::Skip;
 use crate::sim::event_queue::Timer;
@@ -45,6 +48,8 @@ pub enum LockEvent {
 pub enum LockClient {
     Sessions(SessionLock),
     Keys(KeyLock),
+    Record(RecordLock),
+    Connection(ConnectionLock),
 }
 
 impl LockClient {
@@ -55,6 +60,10 @@ impl LockClient {
                 LockClient::Sessions(SessionLock::new(id, job, rules, setup))
             }
             Protocol::Keys(rules) => LockClient::Keys(KeyLock::new(id, job, rules, setup)),
+            Protocol::Record(rules) => LockClient::Record(RecordLock::new(id, job, rules)),
+            Protocol::Connection(rules) => {
+                LockClient::Connection(ConnectionLock::new(id, job, rules))
+            }
         }
     }
 
@@ -63,6 +72,8 @@ impl LockClient {
         match self {
             LockClient::Sessions(lock) => lock.ask(context),
             LockClient::Keys(lock) => lock.ask(context),
+            LockClient::Record(lock) => lock.ask(context),
+            LockClient::Connection(lock) => lock.ask(context),
         }
     }
 
@@ -71,6 +82,8 @@ impl LockClient {
         match self {
             LockClient::Sessions(lock) => lock.release(context),
             LockClient::Keys(lock) => lock.release(context),
+            LockClient::Record(lock) => lock.release(context),
+            LockClient::Connection(lock) => lock.release(context),
         }
     }
 
@@ -79,6 +92,8 @@ impl LockClient {
         match self {
             LockClient::Sessions(lock) => lock.stop_renewing(),
             LockClient::Keys(lock) => lock.stop_renewing(),
+            LockClient::Record(lock) => lock.stop_renewing(),
+            LockClient::Connection(_) => {}
         }
     }
 
@@ -87,6 +102,8 @@ impl LockClient {
         match self {
             LockClient::Sessions(lock) => lock.on_timer(timer, context),
             LockClient::Keys(lock) => lock.on_timer(timer, context),
+            LockClient::Record(lock) => lock.on_timer(timer, context),
+            LockClient::Connection(lock) => lock.on_timer(timer, context),
         }
     }
 
@@ -95,11 +112,14 @@ impl LockClient {
         &mut self,
         from: ServerId,
         message: Message,
+        clock: &ClientClock,
         context: &mut Context,
     ) -> Option<LockEvent> {
         match self {
             LockClient::Sessions(lock) => lock.on_message(message, context),
             LockClient::Keys(lock) => lock.on_message(from, message, context),
+            LockClient::Record(lock) => lock.on_message(message, clock, context),
+            LockClient::Connection(lock) => lock.on_message(message, context),
         }
     }
 }
@@ -111,7 +131,14 @@ pub struct RenewDeadline(Option<Time>);
 impl RenewDeadline {
     /// A renewal is sent. Its repetitions do not move the deadline.
     pub fn start(&mut self, client: ClientId, context: &mut Context) {
-        if let (None, Some(deadline)) = (self.0, context.setup.params().deadline) {
+        if let Some(deadline) = context.setup.params().deadline {
+            self.start_with(client, deadline, context);
+        }
+    }
+
+    /// The same for a library that always has a deadline.
+    pub fn start_with(&mut self, client: ClientId, deadline: Duration, context: &mut Context) {
+        if self.0.is_none() {
             self.set(client, context.now + deadline, context);
         }
     }

@@ -1,4 +1,4 @@
-//! The client’s side of a lock with a queue: etcd, ZooKeeper and Chubby.
+//! The client’s side of a lock with a queue: etcd, ZooKeeper, Chubby and Consul.
 
 use super::protocol::RenewDeadline;
 use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};

@@ -27,6 +27,9 @@ impl Client {
         self.phase == Phase::Reading
             && self.streak >= FEW_WRITES
             && self.hold.is_some_and(|hold| {
+                if let LockClient::Connection(lock) = &self.protocol {
+                    return lock.was_checked_since(last_fault);
+                }
                 let lease = setup.granted_lease();
                 let interval = setup.params().interval_for(lease);
                 let is_renewed = hold.until >= last_fault.max(hold.since + interval / 2) + lease;
@@ -166,6 +169,9 @@ impl Client {
         }
         (self.phase, self.hold) = (Phase::Lingering, None);
         context.emit(Node::Client(self.id), EventKind::Lingers { until });
+        if context.setup.params().service_keeps_hold() {
+            return self.release(context);
+        }
         context.set_timer(self.id, until, Timer::HoldOver);
     }
 
@@ -208,7 +214,11 @@ impl Client {
     /// Each attempt has a session or a lock value of its own.
     fn begin_attempt(&mut self, context: &mut Context) {
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
-        self.protocol = LockClient::new(self.id, self.job, context.setup);
+        match &mut self.protocol {
+            // The process lives on between two periods, and has to remember what it has seen.
+            LockClient::Record(_) if !self.job.waits => {}
+            protocol => *protocol = LockClient::new(self.id, self.job, context.setup),
+        }
         (self.hold, self.has_failed, self.streak) = (None, false, 0);
     }
 }

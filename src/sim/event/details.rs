@@ -24,7 +24,7 @@ pub struct Write {
 }
 
 /// Why a client does not hold the lock any more.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ended {
     /// It gave the lock back.
@@ -35,6 +35,10 @@ pub enum Ended {
     Forgotten,
     /// Somebody has killed its session, or forced the unlock.
     Revoked,
+    /// Its connection was closed, or has timed out.
+    Disconnected,
+    /// A pool has lent the connection that has the lock to the next client that asked for it.
+    Shared,
     /// Another client has deleted it along with its own.
     Deleted {
         /// Who.
@@ -53,6 +57,8 @@ pub enum Refusal {
     },
     /// Chubby says that its sequencer is not valid any more.
     Sequencer,
+    /// Its sender has lost the lock, so its transaction cannot commit.
+    Transaction,
     /// The e-mail of its period has arrived before.
     Duplicate,
     /// It is based on another version than the one that is stored.

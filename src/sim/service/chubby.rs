@@ -24,8 +24,8 @@
 //! the rates of clocks: here a jump changes nothing.
 
 use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, ServiceOption, SessionRules,
-    Since,
+    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+    SessionRules, Since,
 };
 use crate::sim::choice::SequencerCheck;
 use crate::sim::setup::Params;
@@ -43,7 +43,10 @@ pub fn profile(params: &Params) -> Profile {
             scan: Duration::ZERO,
             election_bonus: Duration::ZERO,
             any_message_renews: false,
-            lock_delay: params.lockdelay,
+            lock_delay: params.lockdelay.unwrap_or_default(),
+            delay_retry: Duration::ZERO,
+            grace: Duration::ZERO,
+            holder_watches: false,
             token_comes_with_grant: true,
             watch_outlives_session: false,
             rechecks: true,
@@ -58,12 +61,14 @@ pub fn profile(params: &Params) -> Profile {
         has_tokens: true,
         has_values: false,
         can_check_tokens: params.sequencer == SequencerCheck::Checked,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: true,
         library_releases: true,
         can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
-        handover: params.lockdelay,
+        handover: params.lockdelay.unwrap_or_default(),
         cycle: Duration::ZERO,
         is_random: false,
         options: &[ServiceOption::LockDelay, ServiceOption::Sequencer],

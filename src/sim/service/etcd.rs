@@ -31,8 +31,8 @@
 //! Raft takes to commit, and other traffic, so tokens are consecutive.
 
 use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, ServiceOption, SessionRules,
-    Since,
+    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+    SessionRules, Since,
 };
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
@@ -51,6 +51,9 @@ pub fn profile(params: &Params) -> Profile {
             election_bonus: ELECTION_TIMEOUT,
             any_message_renews: false,
             lock_delay: Duration::ZERO,
+            delay_retry: Duration::ZERO,
+            grace: Duration::ZERO,
+            holder_watches: false,
             token_comes_with_grant: false,
             watch_outlives_session: true,
             rechecks: params.recheck,
@@ -65,6 +68,8 @@ pub fn profile(params: &Params) -> Profile {
         has_tokens: true,
         has_values: false,
         can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: true,
         library_releases: true,
         can_omit_expiry: false,

@@ -1,11 +1,13 @@
-//! Servers that hold one key each, for Redis and Redlock.
+//! Servers that hold one key each, for Redis, Redlock and the row of ShedLock.
 //!
 //! The servers know nothing of each other. A client holds the lock while a majority of them store
 //! its value. A single server is a majority of one.
 
+mod expiry;
+
 use super::profile::KeyRules;
-use crate::sim::choice::{ClockSetting, ReleaseMode, RenewMode};
-use crate::sim::clock::Clock;
+use crate::sim::choice::{ReleaseMode, RenewMode};
+use crate::sim::clock::{ClientClock, Clock};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
 use crate::sim::event_queue::Scheduled;
@@ -18,8 +20,12 @@ use crate::sim::time::{Duration, Time};
 struct StoredKey {
     client: ClientId,
     value: LockValue,
-    /// The first reading of the server's wall clock at which the key is gone.
+    /// The first reading of a wall clock at which the key is gone.
     gone: Time,
+    /// The reading before which a release does not free it.
+    held_until: Time,
+    /// Why it is gone when its time is over.
+    ends_as: Ended,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -28,13 +34,6 @@ struct Server {
     key: Option<StoredKey>,
     /// How many faults keep it down.
     down: u8,
-}
-
-impl Server {
-    fn expiry(&self, now: Time, ttl: Duration) -> Time {
-        let set = self.clock.shows(now).as_micros() / 1_000;
-        Time::ZERO + Duration::from_millis(set + ttl.as_millis() + 1)
-    }
 }
 
 /// What a single server knows.
@@ -76,6 +75,9 @@ impl Replica {
 pub struct Keys {
     servers: Vec<Server>,
     ttl: Duration,
+    hold: Duration,
+    /// The clock of each client, if keys go by these. Otherwise it is empty.
+    client_clocks: Vec<ClientClock>,
     holder: Option<ClientId>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
@@ -89,12 +91,17 @@ pub struct Keys {
 
 impl Keys {
     /// This many servers, without keys.
-    pub fn new(rules: KeyRules, servers: u8, ttl: Duration) -> Keys {
+    pub fn new(rules: KeyRules, servers: u8, clients: u8, ttl: Duration) -> Keys {
         let next_token = rules.counts.then_some(Token::FIRST);
         let known = Memory { key: None, next_token };
         Keys {
             servers: vec![Server::default(); usize::from(servers)],
             ttl,
+            hold: rules.hold,
+            client_clocks: vec![
+                ClientClock::default();
+                if rules.client_time { clients.into() } else { 0 }
+            ],
             holder: None,
             next_token,
             release: rules.release,
@@ -118,7 +125,11 @@ impl Keys {
             return old.request(to, client, request, asked, &mut context.with_observer(nobody));
         }
         self.check(to, context);
-        let (ttl, release, extend) = (self.ttl, self.release, self.extend);
+        let reading = self.reading(to, client, context.now);
+        if let Request::Acquire(_) = request {
+            self.end_if_over(to, reading, context);
+        }
+        let (gone, release, extend) = (self.expiry(reading), self.release, self.extend);
         let Some(server) = self.servers.get_mut(to.index()).filter(|server| server.down == 0)
         else {
             return;
@@ -131,15 +142,19 @@ impl Keys {
                 self.set_key(to, client, value, token, context);
                 Reply::Granted(token)
             }
+            Request::Get | Request::Swap { .. } | Request::Close => return,
             Request::Acquire(_) | Request::Confirm(_) => Reply::Refused,
             Request::Renew(value) if server.key.is_none() && extend == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
                 Reply::Renewed { holds: true }
             }
             Request::Renew(value) => {
-                let gone = server.expiry(context.now, ttl);
                 let is_blind = extend == RenewMode::Blind;
-                match server.key.as_mut().filter(|key| own(key, value) || is_blind) {
+                match server
+                    .key
+                    .as_mut()
+                    .filter(|key| key.gone > reading && (own(key, value) || is_blind))
+                {
                     Some(key) => {
                         key.gone = gone;
                         let owner = key.client;
@@ -157,7 +172,13 @@ impl Keys {
             Request::Release(value) => {
                 let present = server.key;
                 let is_own = present.as_ref().is_some_and(|key| own(key, value));
-                if is_own {
+                if let Some(key) =
+                    server.key.as_mut().filter(|key| is_own && reading < key.held_until)
+                {
+                    (key.gone, key.ends_as) = (key.gone.min(key.held_until), Ended::Released);
+                    self.schedule_check(to, context);
+                    self.replicate(context);
+                } else if is_own {
                     self.key_gone(to, Ended::Released, context);
                 } else if present.is_some() && release == ReleaseMode::Naive {
                     self.key_gone(to, Ended::Deleted { by: client }, context);
@@ -168,36 +189,6 @@ impl Keys {
             }
         };
         context.send(Node::Server(to), Node::Client(client), Message::Reply { reply, asked });
-    }
-
-    /// Deletes a server's key if it is over by the server's clock.
-    pub fn check(&mut self, id: ServerId, context: &mut Context) {
-        let over = self.servers.get(id.index()).is_some_and(|server| {
-            server.key.is_some_and(|key| key.gone <= server.clock.shows(context.now))
-        });
-        if over {
-            self.key_gone(id, Ended::Expired, context);
-        }
-    }
-
-    /// Sets a server's clock forward, which may end its key.
-    pub fn set_clock(
-        &mut self,
-        id: ServerId,
-        by: Duration,
-        how: ClockSetting,
-        context: &mut Context,
-    ) {
-        if let Some(server) = self.servers.get_mut(id.index()) {
-            match how {
-                ClockSetting::Step => server.clock.step(by),
-                ClockSetting::Slew => {
-                    server.clock.slew(context.now, by, context.setup.params().slew);
-                }
-            }
-        }
-        self.check(id, context);
-        self.schedule_check(id, context);
     }
 
     /// A replica takes the place of the primary. It does not have the primary's faults, such as a
@@ -218,8 +209,9 @@ impl Keys {
             Scheduled::FaultEnds(FaultKind::ServerCrash { server, .. }) => *server == PRIMARY,
             _ => false,
         });
-        let key = known.key.filter(|key| key.gone > context.now);
-        if server.key.map(|key| key.value) != key.map(|key| key.value) {
+        let lost = server.key;
+        let key = known.key.filter(|key| key.gone > self.slowest_reading(PRIMARY, context.now));
+        if lost.map(|key| key.value) != key.map(|key| key.value) {
             self.key_gone(PRIMARY, Ended::Forgotten, context);
         }
         self.next_token = known.next_token;
@@ -293,6 +285,11 @@ impl Keys {
         self.holder
     }
 
+    /// Whether every server has a key with this value.
+    pub fn stores(&self, value: Option<LockValue>) -> bool {
+        self.servers.iter().all(|server| server.key.is_some_and(|key| Some(key.value) == value))
+    }
+
     /// Whether a server runs.
     pub fn is_up(&self, id: ServerId) -> bool {
         self.servers.get(id.index()).is_some_and(|server| server.down == 0)
@@ -309,15 +306,6 @@ impl Keys {
         }
     }
 
-    fn schedule_check(&self, id: ServerId, context: &mut Context) {
-        let server = self.servers.get(id.index());
-        if let Some((server, key)) = server.and_then(|server| Some((server, server.key?)))
-            && key.gone != Time::NEVER
-        {
-            context.check_lease(id, key.client, server.clock.when(key.gone));
-        }
-    }
-
     fn set_key(
         &mut self,
         id: ServerId,
@@ -326,9 +314,12 @@ impl Keys {
         token: Option<Token>,
         context: &mut Context,
     ) {
+        let reading = self.reading(id, client, context.now);
+        let held_until = if self.hold.is_zero() { Time::ZERO } else { reading + self.hold };
+        let gone = self.expiry(reading);
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key =
-                Some(StoredKey { client, value, gone: server.expiry(context.now, self.ttl) });
+                Some(StoredKey { client, value, gone, held_until, ends_as: Ended::Expired });
         }
         self.schedule_check(id, context);
         self.replicate(context);

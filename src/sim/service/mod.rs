@@ -1,28 +1,40 @@
 //! The lock services: the rules of each, and their servers.
 //!
 //! A service is a function that makes a [`Profile`] from the values of a run, in a file of its own.
-//! The servers know two protocols: [`sessions`] keep a queue of clients whose sessions they watch,
-//! and [`keys`] hold a client's value for a while and turn everybody else away.
+//! The servers know four protocols: [`sessions`] keep a queue of clients whose sessions they watch,
+//! [`keys`] hold a client's value for a while and turn everybody else away, a [`record`] leaves the
+//! timing to its clients, and [`connections`] keep the lock until they end.
 
 mod chubby;
+mod connections;
+mod consul;
 mod etcd;
 mod keys;
+mod kubernetes;
+mod postgres;
 mod profile;
+mod record;
 mod redis;
 mod redlock;
 mod sessions;
+mod shedlock;
 mod zookeeper;
 
 use super::choice::{ClockSetting, ServiceKind};
+use super::clock::ClientClock;
 use super::context::Context;
+use super::event::{Ended, Write};
 use super::message::Request;
-use super::node::{ClientId, ServerId, Token};
+use super::node::{ClientId, ServerId};
 use super::setup::{Params, Setup};
 use super::time::{Duration, Time};
+use connections::Connections;
 use keys::Keys;
 pub use profile::{
-    Connection, Failover, KeyRules, LeaseClock, Profile, Protocol, ServiceOption, SessionRules,
+    Connection, ConnectionRules, Failover, KeyRules, LeaseClock, Profile, Protocol, RecordRules,
+    ServiceOption, SessionRules,
 };
+use record::Record;
 use sessions::Sessions;
 
 /// The rules of the service that is chosen.
@@ -33,6 +45,50 @@ pub fn profile(params: &Params) -> Profile {
         ServiceKind::Redis => redis::profile(params),
         ServiceKind::Redlock => redlock::profile(params),
         ServiceKind::Chubby => chubby::profile(params),
+        ServiceKind::Kubernetes => kubernetes::profile(params),
+        ServiceKind::Postgres => postgres::profile(params),
+        ServiceKind::ShedLock => shedlock::profile(params),
+        ServiceKind::Consul => consul::profile(params),
+    }
+}
+
+impl Params {
+    /// Whether the service has leases at all. Otherwise `lease` makes no difference.
+    pub fn has_lease(&self) -> bool {
+        !matches!(self.profile().protocol, Protocol::Connection(_))
+    }
+
+    /// Whether the lock ends by itself if nobody renews it.
+    pub fn expires(&self) -> bool {
+        self.profile().granted_lease.finite().is_some()
+    }
+
+    /// Whether only a waiter can end a lease, by taking the lock over.
+    pub fn is_timed_by_waiters(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Record(_))
+    }
+
+    /// Whether the lock belongs to a connection that clients share.
+    pub fn is_pooled(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Connection(rules) if rules.is_pooled)
+    }
+
+    /// Whether the wall clocks of the clients end a lease.
+    pub fn goes_by_client_clocks(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Keys(rules) if rules.client_time)
+    }
+
+    /// Whether the service keeps the minimum hold, so that a client need not wait for its end.
+    pub fn service_keeps_hold(&self) -> bool {
+        matches!(self.profile().protocol, Protocol::Keys(rules) if !rules.hold.is_zero())
+    }
+
+    /// How long the lock is held back after its holder has failed.
+    pub fn lock_delay(&self) -> Duration {
+        match self.profile().protocol {
+            Protocol::Sessions(rules) => rules.lock_delay,
+            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
+        }
     }
 }
 
@@ -43,6 +99,10 @@ pub enum LockService {
     Sessions(Sessions),
     /// Servers that hold a key each.
     Keys(Keys),
+    /// A record without timers.
+    Record(Record),
+    /// A lock that belongs to a connection.
+    Connections(Connections),
 }
 
 impl LockService {
@@ -51,7 +111,11 @@ impl LockService {
         let Profile { protocol, servers, granted_lease, .. } = setup.params().profile();
         match protocol {
             Protocol::Sessions(rules) => LockService::Sessions(Sessions::new(rules, granted_lease)),
-            Protocol::Keys(rules) => LockService::Keys(Keys::new(rules, servers, granted_lease)),
+            Protocol::Keys(rules) => {
+                LockService::Keys(Keys::new(rules, servers, setup.params().clients, granted_lease))
+            }
+            Protocol::Record(rules) => LockService::Record(Record::new(rules)),
+            Protocol::Connection(rules) => LockService::Connections(Connections::new(rules)),
         }
     }
 
@@ -67,6 +131,8 @@ impl LockService {
         match self {
             LockService::Sessions(sessions) => sessions.request(client, request, asked, context),
             LockService::Keys(keys) => keys.request(server, client, request, asked, context),
+            LockService::Record(record) => record.request(client, request, asked, context),
+            LockService::Connections(server) => server.request(client, request, asked, context),
         }
     }
 
@@ -75,6 +141,8 @@ impl LockService {
         match self {
             LockService::Sessions(sessions) => sessions.check(client, context),
             LockService::Keys(keys) => keys.check(server, context),
+            LockService::Record(_) => {}
+            LockService::Connections(server) => server.check(client, context),
         }
     }
 
@@ -89,6 +157,7 @@ impl LockService {
         match self {
             LockService::Sessions(sessions) => sessions.set_clock(by, how, context),
             LockService::Keys(keys) => keys.set_clock(server, by, how, context),
+            LockService::Record(_) | LockService::Connections(_) => {}
         }
     }
 
@@ -96,6 +165,11 @@ impl LockService {
     pub fn fail_over(&mut self, context: &mut Context) -> Duration {
         match self {
             LockService::Sessions(sessions) => sessions.lose_leader(context),
+            LockService::Record(record) => record.lose_leader(context),
+            LockService::Connections(server) => {
+                server.promote_standby(context);
+                Duration::ZERO
+            }
             LockService::Keys(keys) => {
                 keys.promote_replica(context);
                 Duration::ZERO
@@ -112,7 +186,11 @@ impl LockService {
         context: &mut Context,
     ) -> bool {
         match self {
-            LockService::Sessions(_) => false,
+            LockService::Sessions(_) | LockService::Record(_) => false,
+            LockService::Connections(server) => {
+                server.split(client, length, context);
+                true
+            }
             LockService::Keys(keys) => {
                 keys.split(client, length, context);
                 true
@@ -123,8 +201,9 @@ impl LockService {
     /// The old primary that lived on for a client is gone.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         match self {
-            LockService::Sessions(_) => {}
+            LockService::Sessions(_) | LockService::Record(_) => {}
             LockService::Keys(keys) => keys.heal_split_brain(client, context),
+            LockService::Connections(server) => server.heal_split_brain(client, context),
         }
     }
 
@@ -133,14 +212,15 @@ impl LockService {
     pub fn recover(&mut self, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.elect_leader(context),
-            LockService::Keys(_) => {}
+            LockService::Record(record) => record.elect_leader(context),
+            LockService::Keys(_) | LockService::Connections(_) => {}
         }
     }
 
     /// A server dies, and with it all that it knows. A service with a quorum does not notice.
     pub fn stop(&mut self, server: ServerId, down: Option<Duration>, context: &mut Context) {
         match self {
-            LockService::Sessions(_) => {}
+            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
             LockService::Keys(keys) => keys.stop(server, down, context),
         }
     }
@@ -148,7 +228,7 @@ impl LockService {
     /// A server that died takes part again.
     pub fn restart(&mut self, server: ServerId, context: &mut Context) {
         match self {
-            LockService::Sessions(_) => {}
+            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
             LockService::Keys(keys) => keys.restart(server, context),
         }
     }
@@ -157,7 +237,7 @@ impl LockService {
     pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.set_down(is_down, context),
-            LockService::Keys(_) => {}
+            LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {}
         }
     }
 
@@ -166,6 +246,8 @@ impl LockService {
         match self {
             LockService::Sessions(sessions) => sessions.revoke(client, context),
             LockService::Keys(keys) => keys.revoke(client, context),
+            LockService::Record(record) => record.revoke(client, context),
+            LockService::Connections(server) => server.terminate(client, Ended::Revoked, context),
         }
     }
 
@@ -174,6 +256,8 @@ impl LockService {
         match self {
             LockService::Sessions(sessions) => sessions.holding_client(),
             LockService::Keys(keys) => keys.holder(),
+            LockService::Record(record) => record.holder(),
+            LockService::Connections(server) => server.holder(),
         }
     }
 
@@ -181,24 +265,52 @@ impl LockService {
     pub fn is_free(&self) -> bool {
         match self {
             LockService::Sessions(sessions) => sessions.is_free(),
-            LockService::Keys(keys) => keys.holder().is_none(),
+            LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {
+                self.holder().is_none()
+            }
         }
     }
 
     /// Whether a server runs.
     pub fn is_up(&self, server: ServerId) -> bool {
         match self {
-            LockService::Sessions(_) => true,
+            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => true,
             LockService::Keys(keys) => keys.is_up(server),
         }
     }
 
-    /// Whether the service says that a client holds the lock with this token, or `None` if nobody
-    /// answers.
-    pub fn vouches_for(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
+    /// Whether the service says that the sender of a write still has the lock that it had then, or
+    /// `None` if nobody answers.
+    pub fn vouches_for(&self, write: &Write) -> Option<bool> {
         match self {
-            LockService::Sessions(sessions) => sessions.vouches_for(client, token),
-            LockService::Keys(_) => Some(false),
+            LockService::Sessions(sessions) => sessions.vouches_for(write.client, write.token),
+            LockService::Keys(keys) => Some(keys.stores(write.value)),
+            LockService::Record(_) => Some(false),
+            LockService::Connections(server) => Some(server.can_commit(write)),
         }
+    }
+
+    /// A client's clock was set.
+    pub fn set_client_clock(
+        &mut self,
+        client: ClientId,
+        clock: ClientClock,
+        context: &mut Context,
+    ) {
+        if let LockService::Keys(keys) = self {
+            keys.set_client_clock(client, clock, context);
+        }
+    }
+
+    /// A client's link was cut or healed.
+    pub fn watch_link(&mut self, client: ClientId, context: &mut Context) {
+        if let LockService::Connections(server) = self {
+            server.watch_link(client, context);
+        }
+    }
+
+    /// When the connection of a holder that is cut off times out.
+    pub fn timeout(&self) -> Option<Time> {
+        if let LockService::Connections(server) = self { server.timeout() } else { None }
     }
 }

@@ -28,6 +28,10 @@ pub struct Profile {
     pub has_values: bool,
     /// Whether the storage can ask the service if a holder's token is still good.
     pub can_check_tokens: bool,
+    /// Whether the lock is in a SQL database, so that a write can commit together with it.
+    pub has_transactions: bool,
+    /// How often the usual client library renews, if it does.
+    pub interval: RenewalInterval,
     /// Whether the usual client library renews a holder's lease by itself, from a thread of its own
     /// that goes on while the client works.
     pub library_renews: bool,
@@ -58,6 +62,29 @@ pub enum Protocol {
     Sessions(SessionRules),
     /// Clients store a key with a time to live, and ask again until they can.
     Keys(KeyRules),
+    /// Clients change a record by compare-and-set. No server ends a lease: each waiter times it.
+    Record(RecordRules),
+    /// The lock lives as long as the connection of its holder.
+    Connection(ConnectionRules),
+}
+
+/// The time between two renewals.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RenewalInterval {
+    /// A fraction of the lease: numerator and denominator.
+    Fraction(u64, u64),
+    /// A length that does not depend on a lease.
+    Fixed(Duration),
+}
+
+impl RenewalInterval {
+    /// Its length with a lease.
+    pub fn of(self, lease: Duration) -> Duration {
+        match self {
+            RenewalInterval::Fraction(numerator, denominator) => lease * numerator / denominator,
+            RenewalInterval::Fixed(length) => length,
+        }
+    }
 }
 
 /// Which clock a lease goes by.
@@ -105,6 +132,14 @@ choices! {
         Restart = "restart",
         /// How far a replica is behind.
         Lag = "lag",
+        /// Whose clock ends a lease.
+        DbTime = "dbtime",
+        /// How connections are pooled.
+        Pool = "pool",
+        /// When a silent connection is closed.
+        Keepalive = "keepalive",
+        /// Whether a waiter draws the worst waits.
+        Unlucky = "unlucky",
     }
 }
 
@@ -122,6 +157,12 @@ pub struct SessionRules {
     pub any_message_renews: bool,
     /// How long a lock is held back after its holder has failed.
     pub lock_delay: Duration,
+    /// How long a waiter sleeps each time it finds the lock held back. Zero if it is woken.
+    pub delay_retry: Duration,
+    /// How much longer than its lease the service keeps a silent session.
+    pub grace: Duration,
+    /// Whether a holder watches its lock, and so hears at once that it has lost it.
+    pub holder_watches: bool,
     /// Whether a client gets its token with the lock, and the lock without asking again. Otherwise
     /// it gets its token when it joins the queue, and asks whether its turn has come.
     pub token_comes_with_grant: bool,
@@ -141,10 +182,10 @@ impl SessionRules {
     /// When a session ends if its client was last heard from at `now`, by the clock of the service.
     pub fn deadline(&self, now: Time, lease: Duration) -> Time {
         if self.bucket.is_zero() {
-            return now + lease;
+            return now + lease + self.grace;
         }
         // One microsecond more makes a time on the boundary fall into the bucket after it.
-        (now + lease + Duration::from_micros(1)).round_up(self.bucket)
+        (now + lease + self.grace + Duration::from_micros(1)).round_up(self.bucket)
     }
 
     /// When the service finds out that a deadline has passed.
@@ -227,4 +268,32 @@ pub struct KeyRules {
     pub extend: RenewMode,
     /// How far the replica is behind, if there is one.
     pub lag: Option<Duration>,
+    /// Whether each client computes and compares expiries by its own clock.
+    pub client_time: bool,
+    /// A release leaves the key until so long after it was set. Zero if clients wait by themselves.
+    pub hold: Duration,
+}
+
+/// The rules of a lock that is a record.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct RecordRules {
+    /// The time between two tries, of a holder or of a waiter.
+    pub retry: Duration,
+    /// How much longer a waiter may wait, at random.
+    pub retry_jitter: Duration,
+    /// How long a holder tries to renew before it gives up.
+    pub deadline: Duration,
+    /// Whose name a release clears.
+    pub release: ReleaseMode,
+}
+
+/// The rules of a lock that lives as long as a connection.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ConnectionRules {
+    /// How long the server keeps the connection of a host that does not answer.
+    pub keepalive: Duration,
+    /// How long a leader waits for the answer to a check of its connection before it gives up.
+    pub deadline: Duration,
+    /// Whether each statement may run on another connection of a pool.
+    pub is_pooled: bool,
 }

@@ -26,7 +26,9 @@
 //!
 //! Left out: servers that keep their keys on disk.
 
-use super::profile::{Failover, KeyRules, LeaseClock, Profile, Protocol, ServiceOption};
+use super::profile::{
+    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+};
 use crate::sim::choice::{Scenario, TokenSource};
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
@@ -43,6 +45,8 @@ pub fn profile(params: &Params) -> Profile {
             release: params.release,
             extend: params.extend,
             lag: Some(lag(params)),
+            client_time: false,
+            hold: Duration::ZERO,
         }),
         servers: 1,
         granted_lease: params
@@ -54,6 +58,8 @@ pub fn profile(params: &Params) -> Profile {
         has_tokens: counts,
         has_values: true,
         can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: false,
         library_releases: true,
         can_omit_expiry: true,
@@ -75,7 +81,7 @@ pub fn profile(params: &Params) -> Profile {
 
 /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its lock,
 /// and there the replica is far enough behind not to know of it.
-fn lag(params: &Params) -> Duration {
+pub(super) fn lag(params: &Params) -> Duration {
     match params.scenario {
         Scenario::Failover => {
             params.lag.max(params.latency + params.jitter + Duration::from_millis(1))

@@ -15,7 +15,9 @@
 //! - A server that has lost its memory is to stay away until every key that it may have known is
 //!   over (`restart=delayed`).
 
-use super::profile::{Failover, KeyRules, LeaseClock, Profile, Protocol, ServiceOption};
+use super::profile::{
+    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+};
 use crate::sim::choice::{ReleaseMode, RenewMode};
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
@@ -33,6 +35,8 @@ pub fn profile(params: &Params) -> Profile {
             release: ReleaseMode::Safe,
             extend: RenewMode::Safe,
             lag: None,
+            client_time: false,
+            hold: Duration::ZERO,
         }),
         servers: params.nodes,
         granted_lease,
@@ -41,6 +45,8 @@ pub fn profile(params: &Params) -> Profile {
         has_tokens: false,
         has_values: true,
         can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: false,
         library_releases: true,
         can_omit_expiry: false,

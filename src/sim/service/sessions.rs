@@ -1,19 +1,20 @@
 //! A lock service that keeps a queue of clients and watches their sessions.
 
+mod lock_delay;
+
 use super::profile::{Connection, SessionRules};
 use crate::sim::choice::ClockSetting;
 use crate::sim::clock::Clock;
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
-use crate::sim::event_queue::Scheduled;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId, Token};
 use crate::sim::time::{Duration, Time};
 
-const SERVICE: Node = Node::Server(ServerId::FIRST);
+pub(super) const SERVICE: Node = Node::Server(ServerId::FIRST);
 
 /// How long the service answers nobody when it has lost its leader.
-const ELECTION: Duration = Duration::from_secs(1);
+pub(super) const ELECTION: Duration = Duration::from_secs(1);
 
 /// A client's place in the queue, which lives as long as its session.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -24,6 +25,8 @@ struct Session {
     token: Option<Token>,
     /// When its session is over, by the clock of the service.
     deadline: Time,
+    /// When it joined the queue, by the same clock.
+    joined: Time,
     /// When the client asked for a renewal that came too late. It is refused once the session is
     /// ended.
     renewal_waits: Option<Time>,
@@ -88,6 +91,7 @@ impl Sessions {
         let reply = match request {
             Request::Acquire(_) => self.acquire(client, asked, context),
             Request::Confirm(token) => Some(self.confirm(client, token, context)),
+            Request::Get | Request::Swap { .. } | Request::Close => None,
             Request::Renew(_) => self.renew(client, asked, context),
             Request::Release(_) => {
                 let had = self.remove(client, Ended::Released, context);
@@ -109,7 +113,7 @@ impl Sessions {
             return;
         }
         let now = self.clock.shows(context.now);
-        if self.held_back.is_some_and(|until| until <= now) {
+        if self.end_of_delay().is_some_and(|until| until <= now) {
             self.held_back = None;
             self.hand_over(context);
         }
@@ -229,7 +233,16 @@ impl Sessions {
                 token
             });
             let deadline = self.deadline(context);
-            self.queue.push(Session { client, asked, token, deadline, renewal_waits: None });
+            let joined = self.clock.shows(context.now);
+            self.queue.push(Session {
+                client,
+                asked,
+                token,
+                deadline,
+                joined,
+                renewal_waits: None,
+            });
+            self.follow_first_waiter(context);
             self.schedule_check(client, deadline, context);
             if self.holder().is_some_and(|holder| holder.client == client) {
                 self.grant(context);
@@ -305,14 +318,6 @@ impl Sessions {
         context.check_lease(ServerId::FIRST, client, at);
     }
 
-    fn schedule_end_of_delay(&self, context: &mut Context) {
-        if let Some(until) = self.held_back {
-            context
-                .event_queue
-                .schedule(self.clock.when(until).max(context.now), Scheduled::LockDelayCheck);
-        }
-    }
-
     /// Takes a client out of the queue, and tells those that wait for that. Returns false if it was
     /// not there.
     fn remove(&mut self, client: ClientId, why: Ended, context: &mut Context) -> bool {
@@ -320,9 +325,17 @@ impl Sessions {
             return false;
         };
         let held = self.holder().is_some_and(|holder| holder.client == client);
-        self.queue.remove(index);
+        let Session { asked, .. } = self.queue.remove(index);
+        self.follow_first_waiter(context);
         if held {
             context.emit(SERVICE, EventKind::Ended { client, why });
+            if self.rules.holder_watches && why != Ended::Released {
+                context.send(
+                    SERVICE,
+                    Node::Client(client),
+                    Message::Reply { reply: Reply::Lost, asked },
+                );
+            }
             self.pass_on(why, context);
         } else {
             context.emit(SERVICE, EventKind::WaiterGone { client, why });
@@ -337,19 +350,6 @@ impl Sessions {
             self.notify_watchers(client, index, context);
         }
         true
-    }
-
-    /// Gives the lock to the next client, now or after the lock-delay.
-    fn pass_on(&mut self, why: Ended, context: &mut Context) {
-        let delay = self.rules.lock_delay;
-        if why != Ended::Released && !delay.is_zero() {
-            let until = self.clock.shows(context.now) + delay;
-            self.held_back = Some(until);
-            context.emit(SERVICE, EventKind::HeldBack { until: self.clock.when(until) });
-            self.schedule_end_of_delay(context);
-        } else {
-            self.hand_over(context);
-        }
     }
 
     /// Gives the lock to the first client in the queue. If the client need not ask again, it hears

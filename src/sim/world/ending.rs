@@ -5,7 +5,7 @@ use crate::sim::choice::Workload;
 use crate::sim::client::{Client, Occupation};
 use crate::sim::node::{ClientId, ServerId};
 use crate::sim::outcome::{Ending, RunEnd};
-use crate::sim::service::Protocol;
+use crate::sim::service::{LockService, Protocol};
 use crate::sim::time::Duration;
 use Occupation::{Hung, Idle, Over, Releasing, Waiting, Working};
 
@@ -101,7 +101,9 @@ impl World {
 
     /// Whether only renewals for hung work and futile tries are left.
     fn is_at_standstill(&self) -> bool {
-        (self.setup.params().lease.finite().is_none() || self.has(Hung))
+        (self.setup.params().lease.finite().is_none()
+            || matches!(self.service, LockService::Connections(_))
+            || self.has(Hung))
             && self.all_are(&[Waiting, Hung, Over])
             && self.now > self.setup.last_start() + SLACK
             && !self.has_pending_fault()
@@ -113,6 +115,21 @@ impl World {
         let Some(id) = self.service.holder().filter(|_| self.has_outlasted_faults()) else {
             return false;
         };
+        if let LockService::Connections(server) = &self.service {
+            return self.setup.clients().all(|id| {
+                let client = &self.clients[id.index()];
+                match client.occupation() {
+                    Hung => true,
+                    Working => false,
+                    _ if self.is_locked_out(id) => true,
+                    Over => !client.awaits_answer(),
+                    Waiting => server.is_queued(id),
+                    // Its next try may run on the connection that has the lock.
+                    Idle => !self.setup.params().is_pooled(),
+                    Releasing => false,
+                }
+            });
+        }
         let (holder, is_endless) =
             (&self.clients[id.index()], self.setup.params().lease.finite().is_none());
         match holder.occupation() {
@@ -133,7 +150,7 @@ impl World {
             Protocol::Keys(rules) => {
                 params.latency * 2 + rules.drift_allowance >= self.setup.granted_lease()
             }
-            Protocol::Sessions(_) => false,
+            Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
         };
         let reaches =
             |server: &ServerId| self.service.is_up(*server) && !self.network.is_cut(id, *server);
@@ -142,12 +159,13 @@ impl World {
                 < self.setup.majority().into()
     }
 
-    /// Whether the holder of the lock leads alone, and no fault is left to change that.
+    /// Whether the holder of the lock leads alone, and no fault is left to change that. Behind a
+    /// pool, two can lead for ever.
     fn has_established_leader(&self) -> bool {
         self.service.holder().is_some_and(|holder| {
             self.clients[holder.index()]
                 .is_established(self.faults.last.unwrap_or_default(), &self.setup)
-        }) && self.those(&[Working]).count() == 1
+        }) && (self.those(&[Working]).count() == 1 || self.setup.params().is_pooled())
             && !self.has_pending_fault()
     }
 }

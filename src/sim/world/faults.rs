@@ -65,8 +65,9 @@ impl World {
             }
             FaultKind::Partition { client, server, length } => {
                 if self.network.partition(client, server) {
-                    self.with(observer, |_, context| {
+                    self.with(observer, |actors, context| {
                         context.emit(Node::Client(client), EventKind::CutOff { server, length });
+                        actors.service.watch_link(client, context);
                     });
                 }
                 length
@@ -84,8 +85,10 @@ impl World {
                 None
             }
             FaultKind::SetClock { client, to, by } => {
-                self.with_client(client, observer, |client, context| {
-                    client.set_clock(to, by, context);
+                self.with(observer, |actors, context| {
+                    if let Some(clock) = actors.clients[client.index()].set_clock(to, by, context) {
+                        actors.service.set_client_clock(client, clock, context);
+                    }
                 });
                 None
             }
@@ -136,8 +139,9 @@ impl World {
             FaultKind::Pause { client, .. } => self.with_client(client, observer, Client::resume),
             FaultKind::Partition { client, server, .. } => {
                 if self.network.heal(client, server) {
-                    self.with(observer, |_, context| {
+                    self.with(observer, |actors, context| {
                         context.emit(Node::Client(client), EventKind::Reconnected { server });
+                        actors.service.watch_link(client, context);
                     });
                 }
             }
@@ -178,6 +182,7 @@ impl World {
     /// Whether a fault is still to begin or to end.
     pub(super) fn has_pending_fault(&self) -> bool {
         self.faults.last > Some(self.now)
+            || self.service.timeout().is_some()
             || self.event_queue.iter().any(|(at, what)| match what {
                 Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => true,
                 Scheduled::Arrives(envelope) => self.is_late_write(&envelope.message, at),

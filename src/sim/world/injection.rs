@@ -46,7 +46,7 @@ impl World {
     /// When the next thing happens; never, if the run is over.
     pub fn next_at(&self) -> Option<Time> {
         let at = self.event_queue.next_at()?;
-        (at <= self.faults.horizon && !self.is_over()).then_some(at)
+        (at <= self.horizon() && !self.is_over()).then_some(at)
     }
 
     /// Whether anything that happens at the next time may concern one of these nodes. A fault may

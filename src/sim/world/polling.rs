@@ -23,10 +23,20 @@ impl World {
         });
     }
 
+    /// Whether a waiter can find a key over before the others do.
+    fn has_skewed_clocks(&self) -> bool {
+        self.setup.params().goes_by_client_clocks()
+            && self.clients.iter().any(|it| it.has_set_clock())
+    }
+
     fn futile_until(&self, id: ClientId) -> Option<Time> {
         let polls = |id: ClientId| self.clients[id.index()].polls();
         let since = self.setup.params().start_of(id).max(self.faults.last.unwrap_or_default());
-        if self.now < since + MARGIN || !polls(id) || polls(self.service.holder()?) {
+        if self.now < since + MARGIN
+            || !polls(id)
+            || self.has_skewed_clocks()
+            || polls(self.service.holder()?)
+        {
             return None;
         }
         let change = self.event_queue.time_of(|what| match *what {

@@ -73,7 +73,11 @@ fn other_check(params: &Params) -> Policy {
         Policy::Any if params.allows(Policy::Idempotent) => Policy::Idempotent,
         Policy::Any if params.allows(Policy::Fencing) => Policy::Fencing,
         Policy::Any => Policy::Conditional,
-        Policy::Fencing | Policy::Conditional | Policy::Value | Policy::Idempotent => Policy::Any,
+        Policy::Fencing
+        | Policy::Conditional
+        | Policy::Value
+        | Policy::Idempotent
+        | Policy::Transaction => Policy::Any,
     }
 }
 

@@ -18,7 +18,9 @@ pub fn picture(query: &Query) -> Option<String> {
     let ending = match storage {
         Policy::Any => "",
         Policy::Fencing => "-fencing",
-        Policy::Conditional | Policy::Value | Policy::Idempotent => return None,
+        Policy::Conditional | Policy::Value | Policy::Idempotent | Policy::Transaction => {
+            return None;
+        }
     };
     let has_one = is_preset
         && Workload::Update.scenarios().contains(&scenario)

@@ -87,6 +87,9 @@ impl Branch {
                 let concerned = self.world.may_concern(|node| node == Node::Client(client));
                 Beginning::later_unless(concerned || self.world.is_working(client))
             }
+            FaultKind::Crash { .. } | FaultKind::Partition { .. } if self.watches_connections => {
+                Beginning::Possible
+            }
             // If nothing reaches the client, its time of death makes no difference.
             FaultKind::Crash { client } => {
                 Beginning::earlier_unless(self.since.clients.contains(client))

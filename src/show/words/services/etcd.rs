@@ -19,4 +19,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     }),
     promotion: None,
     in_doubt: None,
+    usual: "",
+    limits: None,
 };

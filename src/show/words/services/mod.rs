@@ -4,9 +4,13 @@
 //! missing.
 
 mod chubby;
+mod consul;
 mod etcd;
+mod kubernetes;
+mod postgres;
 mod redis;
 mod redlock;
+mod shedlock;
 mod zookeeper;
 
 use crate::sim::{ClientId, ServiceKind};
@@ -37,6 +41,10 @@ pub struct ServiceWords {
     /// What a client’s library says when it has heard nothing for too long. None if it says
     /// nothing.
     pub in_doubt: Option<fn(ClientId) -> String>,
+    /// Its usual workload and values, as a link.
+    pub usual: &'static str,
+    /// What a reader has to know about its limits.
+    pub limits: Option<&'static str>,
 }
 
 /// What happens to a service that elects its leader.
@@ -55,5 +63,9 @@ pub fn service_words(service: ServiceKind) -> &'static ServiceWords {
         ServiceKind::Redis => &redis::WORDS,
         ServiceKind::Redlock => &redlock::WORDS,
         ServiceKind::Chubby => &chubby::WORDS,
+        ServiceKind::Kubernetes => &kubernetes::WORDS,
+        ServiceKind::Postgres => &postgres::WORDS,
+        ServiceKind::ShedLock => &shedlock::WORDS,
+        ServiceKind::Consul => &consul::WORDS,
     }
 }

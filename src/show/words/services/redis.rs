@@ -20,4 +20,6 @@ pub static WORDS: ServiceWords = ServiceWords {
          then.",
     ),
     in_doubt: None,
+    usual: "",
+    limits: None,
 };

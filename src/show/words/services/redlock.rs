@@ -14,4 +14,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     election: None,
     promotion: None,
     in_doubt: None,
+    usual: "",
+    limits: None,
 };

@@ -27,4 +27,6 @@ pub static WORDS: ServiceWords = ServiceWords {
              has the lock, and connects again."
         )
     }),
+    usual: "",
+    limits: None,
 };

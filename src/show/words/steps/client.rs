@@ -20,8 +20,12 @@ impl StepWriter<'_> {
                 servers => format!("{me} asks all {servers} servers for the lock."),
             },
             EventKind::Refused { .. } => self.tell_refusal(index)?,
+            EventKind::Acquired { .. } if !self.setup.params().has_lease() => {
+                format!("{me} hears that it has the lock, for as long as its connection lives.")
+            }
+            EventKind::PromiseOver if !self.setup.params().has_lease() => return None,
             EventKind::Acquired { token, value, until } => {
-                let with = match (token, value) {
+                let with = match (token, value.filter(|_| self.setup.params().has_values())) {
                     (Some(token), _) => format!(", with token {token}"),
                     (None, Some(value)) => format!(", under the random value {value}"),
                     (None, None) => String::new(),
@@ -86,7 +90,11 @@ impl StepWriter<'_> {
                         ", leaves its token there,"
                     }
                     Policy::Value => ", leaves its lock value there,",
-                    Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => "",
+                    Policy::Any
+                    | Policy::Fencing
+                    | Policy::Conditional
+                    | Policy::Idempotent
+                    | Policy::Transaction => "",
                 };
                 format!("{me} reads {} from the storage{left} and begins its work.", value(stored))
             }
@@ -176,6 +184,9 @@ impl StepWriter<'_> {
                 };
                 format!("{me} skips job {period}: {why}.")
             }
+            EventKind::Lingers { until } if self.setup.params().service_keeps_hold() => {
+                format!("{me} sets its lock to end at {}, for its minimum hold.", instant(until))
+            }
             EventKind::Lingers { until } => {
                 format!("{me} puts off its release until {}, for its minimum hold.", instant(until))
             }
@@ -200,6 +211,7 @@ impl StepWriter<'_> {
             | EventKind::Ended { .. }
             | EventKind::WaiterGone { .. }
             | EventKind::NothingToRelease { .. }
+            | EventKind::StaysLocked { .. }
             | EventKind::KeySet { .. }
             | EventKind::KeyGone { .. }
             | EventKind::Prolonged { .. }

@@ -1,4 +1,4 @@
-//! Explains why a client of Redis or Redlock did not get the lock.
+//! Explains why a client that polls did not get the lock.
 
 use super::{StepWriter, in_all};
 use crate::sim::{ClientId, Event, EventKind, Judge, Observer as _, Trace};
@@ -45,7 +45,9 @@ impl Refusals {
                 (won, _) if won >= majority => Why::TooLate,
                 (_, 0) => Why::Unheard,
                 _ if servers > 1 => Why::Minority { won, answered },
-                _ if judge.holds(client) => Why::OwnKey,
+                _ if judge.holds(client) && !trace.setup.params().is_timed_by_waiters() => {
+                    Why::OwnKey
+                }
                 _ => Why::Taken,
             };
             // How many servers were won differs from try to try, and is told of the first.

@@ -4,7 +4,7 @@ use super::StepWriter;
 use crate::show::words::names::{
     actor_name, exact, grouped, instant, list, server_name, too_early,
 };
-use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId};
+use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId, ServiceOption};
 
 impl StepWriter<'_> {
     pub(super) fn tell_server(
@@ -34,6 +34,13 @@ impl StepWriter<'_> {
             }
             EventKind::Granted { client, .. } if self.comes_to_nothing(index, client) => {
                 return None;
+            }
+            EventKind::Granted { client, .. }
+                if self.known(client).acquired && self.setup.params().is_timed_by_waiters() =>
+            {
+                format!(
+                    "{client}’s library takes the lock again. {client} never learns that it was gone."
+                )
             }
             EventKind::Granted { client, .. } if self.known(client).acquired => {
                 format!("{service} sets {client}’s key again, as if it had never been gone.")
@@ -65,7 +72,18 @@ impl StepWriter<'_> {
             EventKind::Ended { client, why: Ended::Released } => {
                 format!("{service} takes the lock back from {client}.")
             }
-            EventKind::Ended { client, why: Ended::Expired } => (self.words().expired)(client),
+            EventKind::Ended { client, why: Ended::Shared } => {
+                format!("The pool runs this request on the connection that has {client}’s lock.")
+            }
+            EventKind::StaysLocked { client, missed: true } => {
+                format!("The pool runs {client}’s unlock on another connection. The lock stays.")
+            }
+            EventKind::StaysLocked { client, missed: false } => format!(
+                "{client} unlocks. The lock stays: its connection has taken it more than once."
+            ),
+            EventKind::Ended { client, why: Ended::Expired | Ended::Disconnected } => {
+                (self.words().expired)(client)
+            }
             EventKind::Ended { client, why: Ended::Revoked } => {
                 format!("Somebody takes the lock away from {client}.{}", self.unknown_to(client))
             }
@@ -119,7 +137,11 @@ impl StepWriter<'_> {
                 let servers = list(&servers);
                 match why {
                     Ended::Forgotten => format!("So {client}’s key there is gone."),
-                    Ended::Deleted { .. } | Ended::Released | Ended::Revoked => {
+                    Ended::Deleted { .. }
+                    | Ended::Released
+                    | Ended::Revoked
+                    | Ended::Disconnected
+                    | Ended::Shared => {
                         format!("{servers} {delete} {client}’s key.")
                     }
                     Ended::Expired => {
@@ -127,6 +149,14 @@ impl StepWriter<'_> {
                     }
                 }
             }
+            EventKind::Jumped { by } if self.setup.params().goes_by_client_clocks() => format!(
+                "The database’s clock jumps ahead by {}. The lock does not go by it.",
+                exact(by)
+            ),
+            EventKind::Slewed { by, .. } if !self.is_timed_by_server() => format!(
+                "The server’s clock slowly gains {}. The lock does not go by it.",
+                exact(by)
+            ),
             EventKind::Jumped { by } => {
                 let what = format!("The clock of {name} jumps ahead by {}.", exact(by));
                 let why_not =
@@ -162,6 +192,11 @@ impl StepWriter<'_> {
         })
     }
 
+    fn is_timed_by_server(&self) -> bool {
+        let params = self.setup.params();
+        params.has_lease() && !params.goes_by_client_clocks() && !params.is_timed_by_waiters()
+    }
+
     /// A replica takes over, and whether it knows of the lock.
     fn tell_promotion(&self, index: usize, behind: Duration) -> String {
         let (service, at) = (self.service(), self.trace.events[index].at);
@@ -174,9 +209,14 @@ impl StepWriter<'_> {
         let knows =
             knows.map(|client| format!(" It knows of {client}’s lock.")).unwrap_or_default();
         let remark = self.words().promotion.map(|remark| [" ", remark].concat());
+        let lag = self
+            .setup
+            .params()
+            .has_option(ServiceOption::Lag)
+            .then(|| format!(", and is {} behind", exact(behind)));
         format!(
-            "The {service} server fails. Its replica takes over, and is {} behind.{knows}{}",
-            exact(behind),
+            "The {service} server fails. Its replica takes over{}.{knows}{}",
+            lag.unwrap_or_default(),
             remark.unwrap_or_default()
         )
     }

@@ -2,7 +2,7 @@
 
 use super::StepWriter;
 use crate::show::words::names::value;
-use crate::sim::{Event, EventKind, Refusal, Unlock};
+use crate::sim::{Event, EventKind, Policy, Refusal, Unlock};
 
 impl StepWriter<'_> {
     pub(super) fn tell_storage(&self, event: &Event) -> Option<String> {
@@ -17,17 +17,27 @@ impl StepWriter<'_> {
                     }
                     _ => format!("It now has {}.", value(Some(client))),
                 };
-                Some(if late && self.setup.params().unlock == Unlock::Early {
-                    format!(
-                        "The storage saves {client}’s data, though {client} has no lock any more. {what}"
-                    )
-                } else if late {
-                    format!(
-                        "The storage saves {client}’s data, though {client}’s lease is over. {what}"
-                    )
-                } else {
-                    format!("The storage saves {client}’s data. {what}")
-                })
+                Some(
+                    if late
+                        && (self.setup.params().unlock == Unlock::Early
+                            || !self.setup.params().has_lease())
+                    {
+                        format!(
+                            "The storage saves {client}’s data, though {client} has no lock any more. {what}"
+                        )
+                    } else if late {
+                        format!(
+                            "The storage saves {client}’s data, though {client}’s lease is over. {what}"
+                        )
+                    } else {
+                        format!("The storage saves {client}’s data. {what}")
+                    },
+                )
+            }
+            EventKind::WriteWaits { client }
+                if self.setup.params().storage == Policy::Transaction =>
+            {
+                Some(format!("The database is down, so {client}’s write waits."))
             }
             EventKind::WriteWaits { client } => Some(format!(
                 "The storage asks {} about {client}’s token. Nobody answers, so {client}’s write waits.",
@@ -44,6 +54,9 @@ impl StepWriter<'_> {
                         format!("The storage refuses {client}’s write: it has no token.")
                     }
                     (Refusal::Duplicate, _) => return None,
+                    (Refusal::Transaction, _) => format!(
+                        "{client}’s lock is gone, so the database does not commit its write."
+                    ),
                     (Refusal::Sequencer, _) => format!(
                         "The storage asks {} about {client}’s sequencer. It is not valid any more, so \
                          the storage refuses the write.",

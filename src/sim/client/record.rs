@@ -1,0 +1,236 @@
+//! The client's side of a lock that is a record: read it, time it, and change it by compare-and-set.
+
+use super::protocol::RenewDeadline;
+use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
+use crate::sim::clock::{ClientClock, LeaseEnd};
+use crate::sim::context::Context;
+use crate::sim::event::EventKind;
+use crate::sim::event_queue::Timer;
+use crate::sim::message::{Message, Reply, Request};
+use crate::sim::node::{ClientId, LockValue, Node, ServerId, Version};
+use crate::sim::scenario::Job;
+use crate::sim::service::RecordRules;
+use crate::sim::time::{Duration, Time};
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Role {
+    Candidate,
+    Holder,
+    GivenUp,
+    Releasing,
+}
+
+/// The record as the client has last seen it.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+struct Observed {
+    holder: Option<LockValue>,
+    version: Version,
+    /// A whole lease after the client first saw this version.
+    expiry: LeaseEnd,
+}
+
+/// The protocol of one client.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct RecordLock {
+    id: ClientId,
+    rules: RecordRules,
+    job: Job,
+    renews: bool,
+    role: Role,
+    identity: Option<LockValue>,
+    observed: Option<Observed>,
+    /// When the present try began.
+    tried: Time,
+    /// Whether that try has read the record.
+    has_read: bool,
+    /// When the request was sent that is not answered yet.
+    asked: Option<Time>,
+    renew_at: Option<Time>,
+    deadline: RenewDeadline,
+}
+
+impl RecordLock {
+    /// The protocol of a client that has not asked yet.
+    pub fn new(id: ClientId, job: Job, rules: RecordRules) -> RecordLock {
+        RecordLock {
+            id,
+            rules,
+            job,
+            renews: false,
+            role: Role::Candidate,
+            identity: None,
+            observed: None,
+            tried: Time::ZERO,
+            has_read: false,
+            asked: None,
+            renew_at: None,
+            deadline: RenewDeadline::default(),
+        }
+    }
+
+    /// Tries to get the lock.
+    pub fn ask(&mut self, context: &mut Context) {
+        context.emit(Node::Client(self.id), EventKind::Asked);
+        (self.role, self.renews, self.tried) = (Role::Candidate, self.job.renew, context.now);
+        self.read(context);
+    }
+
+    /// Tries once to clear its name, if the record had that when it last looked.
+    pub fn release(&mut self, context: &mut Context) {
+        let is_cancelled = self.job.leads || self.role == Role::GivenUp;
+        let releases = !is_cancelled || context.setup.params().releases_at_shutdown();
+        self.role = Role::Releasing;
+        self.stop_renewing();
+        match self.own_record().and(self.identity).filter(|_| releases) {
+            Some(identity) => self.send(Request::Release(identity), context),
+            None => self.await_answer(Duration::ZERO, context),
+        }
+    }
+
+    /// Sends no more renewals.
+    pub fn stop_renewing(&mut self) {
+        (self.renews, self.renew_at) = (false, None);
+        self.deadline.clear();
+    }
+
+    /// Handles a timer.
+    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
+        let now = context.now;
+        if self.deadline.has_passed(now) {
+            (self.role, self.asked) = (Role::GivenUp, None);
+            self.stop_renewing();
+            return Some(LockEvent::Lost { assumed: self.own_record().is_some() });
+        }
+        if timer == Timer::Renew && self.renew_at.take_if(|at| *at <= now).is_some() {
+            self.deadline.start_with(self.id, self.rules.deadline, context);
+            (self.tried, self.has_read) = (now, false);
+            match self.own_record() {
+                Some(record) => self.swap(record.version, context),
+                None => self.read(context),
+            }
+        }
+        self.asked.take_if(|asked| timer == Timer::RoundOver(*asked))?;
+        self.fail(0, None, context)
+    }
+
+    /// Handles what the server says.
+    pub fn on_message(
+        &mut self,
+        message: Message,
+        clock: &ClientClock,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        let Message::Reply { reply, asked } = message else { return None };
+        let fits = (reply == Reply::Released) == (self.role == Role::Releasing);
+        self.asked.take_if(|open| *open == asked && fits)?;
+        let (now, lease) = (context.now, context.setup.granted_lease());
+        let expiry = clock.lease_end(now, now + lease);
+        match reply {
+            Reply::Record { holder, version } => {
+                let unchanged = self.observed.filter(|known| known.version == version);
+                let record = *self.observed.insert(unchanged.unwrap_or(Observed {
+                    holder,
+                    version,
+                    expiry,
+                }));
+                if holder.is_some()
+                    && holder != self.identity
+                    && !clock.has_come(record.expiry, self.tried)
+                {
+                    return self.fail(1, Some(clock.when(record.expiry, now)), context);
+                }
+                self.swap(version, context);
+                None
+            }
+            Reply::Swapped { token, renews } => {
+                let version = self.observed?.version.next();
+                self.observed = Some(Observed { holder: self.identity, version, expiry });
+                self.role = Role::Holder;
+                self.deadline.clear();
+                self.schedule_renewal(now + self.rules.retry, context);
+                let until = asked + lease;
+                Some(match renews {
+                    true => LockEvent::Extended { until },
+                    false => LockEvent::Acquired { token: Some(token), value: None, until },
+                })
+            }
+            Reply::Refused if !self.has_read => {
+                self.read(context);
+                None
+            }
+            Reply::Refused => self.fail(1, None, context),
+            Reply::Released => Some(LockEvent::Released),
+            Reply::Granted(_) | Reply::Queued(_) | Reply::Renewed { .. } | Reply::Lost => None,
+        }
+    }
+
+    fn own_record(&self) -> Option<Observed> {
+        self.observed.filter(|record| record.holder.is_some() && record.holder == self.identity)
+    }
+
+    /// A try has come to nothing. `expiry` is the end of the lease that stood in its way.
+    fn fail(
+        &mut self,
+        answered: u8,
+        expiry: Option<Time>,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        match self.role {
+            Role::Candidate => {
+                let retry_in = match context.setup.params().unlucky {
+                    true => self.worst_wait(expiry.unwrap_or_default(), context.now),
+                    false => self.rules.retry + context.random.up_to(self.rules.retry_jitter),
+                };
+                Some(LockEvent::Refused { won: 0, answered, retry_in })
+            }
+            Role::Holder | Role::GivenUp => {
+                self.schedule_renewal(self.tried + self.rules.retry, context);
+                None
+            }
+            Role::Releasing => Some(LockEvent::Released),
+        }
+    }
+
+    /// Spreads the tries evenly, so that one comes a microsecond before `expiry`. Where no wait
+    /// that could be drawn does that, it is the longest one.
+    fn worst_wait(&self, expiry: Time, now: Time) -> Duration {
+        let (longest, round_trip) =
+            (self.rules.retry + self.rules.retry_jitter, now.since(self.tried));
+        let left = (expiry - Duration::from_micros(1)).since(self.tried);
+        let tries = left.as_micros().div_ceil((longest + round_trip).as_micros());
+        let even = (left / tries).saturating_sub(round_trip);
+        if even < self.rules.retry { longest } else { even }
+    }
+
+    fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
+        self.renew_at = self.renews.then_some(at.max(context.now));
+        if let Some(at) = self.renew_at {
+            context.set_timer(self.id, at, Timer::Renew);
+        }
+    }
+
+    fn read(&mut self, context: &mut Context) {
+        self.has_read = true;
+        self.send(Request::Get, context);
+    }
+
+    fn swap(&mut self, version: Version, context: &mut Context) {
+        let identity =
+            *self.identity.get_or_insert_with(|| LockValue::new(context.random.bits(), self.id));
+        self.send(Request::Swap { identity, version, renews: self.role == Role::Holder }, context);
+    }
+
+    fn send(&mut self, request: Request, context: &mut Context) {
+        self.await_answer(
+            answer_timeout(ANSWER_TIMEOUT.min(self.rules.retry), context.setup),
+            context,
+        );
+        let message = Message::Request { request, asked: context.now };
+        context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
+    }
+
+    fn await_answer(&mut self, timeout: Duration, context: &mut Context) {
+        self.asked = Some(context.now);
+        context.set_timer(self.id, context.now + timeout, Timer::RoundOver(context.now));
+    }
+}

@@ -1,0 +1,76 @@
+//! Consul: a key that a session has acquired, as the Go client and `consul lock` use it.
+//!
+//! What the model follows, by the sources of Consul:
+//!
+//! - A session's TTL is 10 s to 24 h. Consul refuses others; here the nearest one counts.
+//! - The leader ends a session twice its TTL after the last renewal, by a monotonic timer. A new
+//!   leader starts every timer again (`agent/consul/session_ttl.go`).
+//! - If a session ends while it has the key, nobody gets that for the lock-delay, 15 s by default.
+//!   A release frees it at once (`state/kvs.go`, `state/delay.go`).
+//! - A waiter that meets the lock-delay sleeps for 5 s, and tries again (`api/lock.go`).
+//! - A holder renews after half the TTL (`Session.RenewPeriodic`). It learns of a loss only by
+//!   watching the key (`Lock.monitorLock`). That query can block for 5 min (consul#1843). Here a
+//!   holder that hears nothing gives up that long after its session can have ended.
+//! - The token is the key's `ModifyIndex` at the grant. `LockIndex` is none: it starts again when
+//!   the key is deleted.
+//!
+//! Left out: health checks, which end the session of a failed node sooner; and errors in place of
+//! silence, at which a holder gives up within seconds. Any waiter may win: here it is the first.
+
+use super::profile::{
+    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+    SessionRules, Since,
+};
+use crate::sim::setup::Params;
+use crate::sim::time::Duration;
+
+const LOCK_DELAY: Duration = Duration::from_secs(15);
+const RETRY: Duration = Duration::from_secs(5);
+const BLOCKING_QUERY: Duration = Duration::from_secs(300);
+
+/// The rules of Consul.
+pub fn profile(params: &Params) -> Profile {
+    let granted_lease = params.lease.clamp(Duration::from_secs(10), Duration::from_secs(86_400));
+    let lock_delay = params.lockdelay.unwrap_or(LOCK_DELAY);
+    Profile {
+        protocol: Protocol::Sessions(SessionRules {
+            bucket: Duration::ZERO,
+            scan: Duration::ZERO,
+            election_bonus: Duration::ZERO,
+            any_message_renews: false,
+            lock_delay,
+            delay_retry: RETRY,
+            grace: granted_lease,
+            holder_watches: true,
+            token_comes_with_grant: true,
+            watch_outlives_session: false,
+            rechecks: true,
+            connection: Connection::Kept,
+            doubt: None,
+            given_up: Deadline {
+                since: Since::Heard,
+                thirds: 6,
+                more: BLOCKING_QUERY,
+                scan: Duration::ZERO,
+            },
+        }),
+        servers: 1,
+        granted_lease,
+        lease_clock: LeaseClock::Monotonic,
+        client_clock: LeaseClock::Monotonic,
+        has_tokens: true,
+        has_values: false,
+        can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 2),
+        library_renews: true,
+        library_releases: true,
+        can_omit_expiry: false,
+        failover: Failover::Election,
+        forgets: false,
+        handover: granted_lease + lock_delay + RETRY,
+        cycle: Duration::ZERO,
+        is_random: false,
+        options: &[ServiceOption::LockDelay],
+    }
+}
