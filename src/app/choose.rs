@@ -73,12 +73,12 @@ pub fn Choose(page: Page) -> impl IntoView {
         <p class="say-it" aria-live="polite">{move || advice.get().says}</p>
         <p>
             {move || advice.get().why} " "
-            <a href=question hidden=has_no_lock>"How long should its lease be?"</a>
+            <a href=question hidden=move || question().is_none()>"How long should its lease be?"</a>
         </p>
         <div class:halves=move || !has_no_lock()>
             <Show when=move || !has_no_lock()><figure class="live"><Live run /></figure></Show>
             <div>
-                <div class="snippet">
+                <div class="snippet" hidden=move || advice.read().code.is_empty()>
                     <pre class="code" tabindex="0">{move || highlighted(&advice.read().code)}</pre>
                     <button class="txt line" data-id="copy" on:click=move |_| copy(advice.get_untracked().code, says)>"Copy"</button>
                 </div>

@@ -35,8 +35,8 @@ fn Short(page: Page) -> impl IntoView {
     view! {
         <p class="tale">
             <span class="roomy">"Client "</span>
-            "A has a lease of "
-            <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            {move || if page.query.get().params.has_lease() { "A has a lease of " } else { "A has the lock" }}
+            <span class="w" hidden=move || !page.query.get().params.has_lease()><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
@@ -60,7 +60,7 @@ fn Whole(page: Page) -> impl IntoView {
         let setup = page.query.get().setup();
         let (params, granted) = (setup.params(), setup.granted_lease());
         let receiver = receiver_name(params);
-        match granted == page.query.get().params.lease {
+        match !params.has_lease() || granted == page.query.get().params.lease {
             true => format!(". The {receiver} "),
             false => {
                 let service = service_name(params.service);
@@ -79,10 +79,12 @@ fn Whole(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params)}
-            " on a "
-            <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
-            " of "
-            <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            <span hidden=move || !page.query.get().params.has_lease()>
+                " on a "
+                <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
+                " of "
+                <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            </span>
             {granted}
             <span class="w">
                 "checks " <Choice page key=&schema::STORAGE label="What the storage checks" words=checks /> "."

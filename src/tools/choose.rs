@@ -1,10 +1,14 @@
 //! Which lock, and which check? A recommendation for a reader's own system, with the lines of code
 //! that make the storage check.
 
+mod highlight;
+
+pub use highlight::{Syntax, highlight};
+
 use crate::link::{Ask, Query};
 use crate::show::phrases::seconds;
 use crate::sim::choice::choices;
-use crate::sim::{ClientId, Duration, Params, Policy, ServiceKind, Workload, limits};
+use crate::sim::{ClientId, Duration, Params, Policy, Scenario, ServiceKind, Workload, limits};
 
 choices! {
     /// What happens if two clients work at once.
@@ -25,6 +29,12 @@ choices! {
         ZooKeeper = "zookeeper",
         /// Redis.
         Redis = "redis",
+        /// PostgreSQL.
+        Postgres = "postgres",
+        /// Kubernetes.
+        Kubernetes = "kubernetes",
+        /// Consul.
+        Consul = "consul",
         /// None of them.
         None = "none",
     }
@@ -63,6 +73,9 @@ impl Have {
             Have::Etcd => "etcd",
             Have::ZooKeeper => "ZooKeeper",
             Have::Redis => "Redis",
+            Have::Postgres => "PostgreSQL",
+            Have::Kubernetes => "Kubernetes",
+            Have::Consul => "Consul",
             Have::None => "no lock service yet",
         }
     }
@@ -73,6 +86,9 @@ impl Have {
             ServiceKind::Etcd => Some(Have::Etcd),
             ServiceKind::ZooKeeper => Some(Have::ZooKeeper),
             ServiceKind::Redis | ServiceKind::Redlock => Some(Have::Redis),
+            ServiceKind::Postgres | ServiceKind::ShedLock => Some(Have::Postgres),
+            ServiceKind::Kubernetes => Some(Have::Kubernetes),
+            ServiceKind::Consul => Some(Have::Consul),
             ServiceKind::Chubby => None,
         }
     }
@@ -83,6 +99,9 @@ impl Have {
             Have::Etcd => Some(ServiceKind::Etcd),
             Have::ZooKeeper => Some(ServiceKind::ZooKeeper),
             Have::Redis => Some(ServiceKind::Redis),
+            Have::Postgres => Some(ServiceKind::Postgres),
+            Have::Kubernetes => Some(ServiceKind::Kubernetes),
+            Have::Consul => Some(ServiceKind::Consul),
             Have::None => None,
         }
     }
@@ -127,7 +146,7 @@ pub struct Advice {
     pub why: &'static str,
     /// A run that shows it. Every run has a lock, so advice without a lock has no run.
     pub run: Option<Params>,
-    /// A whole source file to copy.
+    /// A whole source file to copy. It is empty if the service brings all that is needed.
     pub code: String,
     /// What else to know about the code.
     pub note: String,
@@ -139,8 +158,10 @@ impl Advice {
         let Params { lease, work, pause, .. } = *reader;
         let (work, pause) =
             if reader.is_pause_work() { (pause, Duration::ZERO) } else { (work, pause) };
-        let mut query =
-            Query { params: Params { lease, work, pause, ..self.run? }, ..Query::default() };
+        let mut query = Query {
+            params: Params { lease, work, pause, ..self.run.filter(Params::has_lease)? },
+            ..Query::default()
+        };
         query.view.ask = Ask::parse("lease");
         Some(query)
     }
@@ -169,10 +190,16 @@ pub fn choose(system: System, lease: Duration) -> Advice {
             seconds(granted),
             lease.as_millis()
         ),
+        Have::Postgres => {
+            " Your lease limits the work: PostgreSQL ends a session that is silent for longer."
+                .into()
+        }
         Have::Etcd | Have::ZooKeeper if granted > lease => {
             format!(" By default, {} raises your lease to {}.", lock.says(), seconds(granted))
         }
-        Have::Etcd | Have::ZooKeeper | Have::None => String::new(),
+        Have::Etcd | Have::ZooKeeper | Have::Kubernetes | Have::Consul | Have::None => {
+            String::new()
+        }
     };
     Advice { says, why, run, code, note: format!("In {libraries}.{about_lock} {caveat}") }
 }
@@ -196,7 +223,15 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
             }
         };
     }
+    let built_in =
+        |libraries| Recipe { lock: have, check: Policy::Any, libraries, template: String::new() };
     match (harm, have, target) {
+        (Harm::Time, Have::Kubernetes, _) => built_in("Go, use the leader election of client-go"),
+        (Harm::Time, Have::Consul, _) => built_in("a shell, start your job with “consul lock”"),
+        (Harm::Time, Have::Postgres, _) => recipe!(Postgres, Any, "Python", "postgres-try.py"),
+        (Harm::Data, Have::Postgres, Target::Sql) => {
+            recipe!(Postgres, Transaction, "Python", "postgres-sql.py")
+        }
         (Harm::Time, Have::Etcd, _) => recipe!(Etcd, Any, "Go", "etcd-try.go"),
         (Harm::Time, Have::ZooKeeper, _) => {
             recipe!(ZooKeeper, Any, "Java, with Curator", "zookeeper-try.java")
@@ -235,13 +270,26 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
         (Harm::Data, Have::Redis, Target::S3) => {
             recipe!(Redis, Conditional, "Python", "s3-version.py", "redis-lock.py", "redis-wait.py")
         }
-        (Harm::Data, Have::None, Target::Sql) => {
+        (Harm::Data, Have::Kubernetes | Have::Consul | Have::None, Target::Sql) => {
             recipe!(None, Conditional, "Python, for PostgreSQL", "sql-version.py", "again.py")
         }
-        (Harm::Data, Have::None, Target::Dynamo) => {
+        (
+            Harm::Data,
+            Have::Postgres | Have::Kubernetes | Have::Consul | Have::None,
+            Target::Dynamo,
+        ) => {
             recipe!(None, Conditional, "Python", "dynamo-version.py", "again.py")
         }
-        (Harm::Data, Have::Etcd | Have::ZooKeeper | Have::None, Target::S3) => {
+        (
+            Harm::Data,
+            Have::Etcd
+            | Have::ZooKeeper
+            | Have::Postgres
+            | Have::Kubernetes
+            | Have::Consul
+            | Have::None,
+            Target::S3,
+        ) => {
             recipe!(None, Conditional, "Python", "s3-version.py", "again.py")
         }
     }
@@ -265,7 +313,12 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
              only saves work.",
             caveat,
         ),
-        Have::None => (
+        Have::Postgres => (
+            "Keep PostgreSQL, and lock and write in one transaction.".into(),
+            "If the session ends, the lock is gone and the write cannot commit. This also works behind PgBouncer.",
+            caveat,
+        ),
+        Have::Kubernetes | Have::Consul | Have::None => (
             format!("You need no lock. Let {storage} check the version."),
             "A client that has read an old version is refused, and begins again. A lock would \
              only save work.",
@@ -314,60 +367,25 @@ fn example(service: ServiceKind, storage: Policy, lease: Duration) -> Params {
         lease,
         ..Params::default()
     };
-    Params {
-        pause: (params.profile().granted_lease + Duration::from_secs(6)).min(*limits::PAUSE.end()),
-        ..params
+    if !params.has_lease() {
+        // The code's timeout ends the session of a client that is still at work.
+        return Params { scenario: Scenario::Revoke, work: Duration::from_secs(2), ..params };
     }
+    let takeover =
+        params.finite_lease() + params.profile().handover.saturating_sub(Duration::from_secs(2));
+    Params { pause: (takeover + Duration::from_secs(6)).min(*limits::PAUSE.end()), ..params }
 }
 
 /// The same freeze in a scheduled job. B tries when A's lease is over, and does the job too.
 fn repeated_job(freeze: Params) -> Params {
+    // A waiter that times the lease itself cannot take over at its first try. Its timer is late instead.
+    let freeze = if freeze.is_timed_by_waiters() {
+        Params { scenario: Scenario::Late, ..freeze }
+    } else {
+        freeze
+    };
     let starts =
         freeze.starts.with(ClientId::B, freeze.pause.saturating_sub(Duration::from_secs(3)));
     let every = (freeze.pause * 2).clamp(freeze.every, *limits::EVERY.end());
     Params { workload: Workload::Cron, starts, every, ..freeze }
-}
-
-choices! {
-    /// A kind of source text with a colour of its own. Its word is a CSS class.
-    Syntax {
-        /// A comment.
-        Comment = "comment",
-        /// A string or a number.
-        Literal = "literal",
-        /// A reserved word.
-        Keyword = "keyword",
-    }
-}
-
-const KEYWORDS: &str = "False None True and as class def defer else except finally from func if \
-                        import in map new nil not null package pass raise return static throw \
-                        throws try type var void while with yield";
-
-/// Splits the code of an [`Advice`] into spans to colour. It knows only the Go, Java and Python that
-/// the snippets use: no escapes, and no block comments.
-pub fn highlight(mut code: &str) -> Vec<(Option<Syntax>, String)> {
-    let is_word = |letter: char| letter.is_alphanumeric() || letter == '_';
-    let mut spans: Vec<(Option<Syntax>, String)> = Vec::new();
-    while let Some(first) = code.chars().next() {
-        let word = code.split(|letter| !is_word(letter)).next().unwrap_or_default();
-        let quote = ["\"\"\"", "\"", "`"].into_iter().find(|quote| code.starts_with(quote));
-        let (syntax, end) = if first == '#' || code.starts_with("//") {
-            (Some(Syntax::Comment), code.find('\n'))
-        } else if let Some(quote) = quote {
-            (Some(Syntax::Literal), code[quote.len()..].find(quote).map(|at| at + 2 * quote.len()))
-        } else if first.is_ascii_digit() {
-            (Some(Syntax::Literal), Some(word.len()))
-        } else {
-            let is_keyword = KEYWORDS.split(' ').any(|keyword| keyword == word);
-            (is_keyword.then_some(Syntax::Keyword), Some(word.len().max(first.len_utf8())))
-        };
-        let (text, rest) = code.split_at(end.unwrap_or(code.len()));
-        match spans.last_mut().filter(|(last, _)| *last == syntax) {
-            Some((_, span)) => span.push_str(text),
-            None => spans.push((syntax, text.into())),
-        }
-        code = rest;
-    }
-    spans
 }

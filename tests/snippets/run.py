@@ -37,14 +37,16 @@ CALLS = {
     "etcd-try.go": 'Make(ctx, cli, func() { work("") })',
     "etcd-txn.go": "Change(ctx, cli, work)",
     "idempotent.py": f'print(report.pay("http://{HOST}:{servers.AWS}/payments", 4711, b"9").decode())',
+    "postgres-sql.py": "report.change_report(work)",
+    "postgres-try.py": "report.make_report(work)",
     "redis-try.py": "report.make_report(work)",
     "redis-wait.py": "report.change_report(work)",
     "zookeeper-dynamo.py": "report.change_report(work)",
     "zookeeper-sql.java": f'Report.change("{JDBC}", Main::work)',
     "zookeeper-try.java": 'Report.make(() -> work(""))',
 }
-LOCKS, TOKENS = "etcd|redis|zookeeper", "(etcd|zookeeper)-(?!try)"
-REFUSED = "no rows|stale token|the lock is gone|ConditionalCheckFailedException"
+LOCKS, TOKENS = "etcd|redis|zookeeper", "(etcd|postgres|zookeeper)-(?!try)"
+REFUSED = "no rows|stale token|the lock is gone|ConditionalCheckFailedException|idle-in-transaction|closed"
 
 
 def setUpModule():
@@ -151,6 +153,10 @@ def stored(answer):
 
 def leases(answer):
     """The lease of each lock at the server, in seconds. Redis tells only how much of it is left."""
+    if "postgres" in answer:
+        # One session cannot see the timeout of another.
+        sql.execute("SELECT NULL FROM pg_locks WHERE locktype = 'advisory'")
+        return sql.fetchall()
     if "etcd" in answer:
         keys = etcd("kv/range", key=b"/locks/", range_end=b"/locks0").get("kvs", [])
         return [int(etcd("lease/timetolive", ID=key["lease"])["grantedTTL"]) for key in keys]
@@ -195,6 +201,17 @@ class Answers(unittest.TestCase):
         a.send_signal(signal.SIGCONT)
         return a, b
 
+    def assert_released(self, answer):
+        if "postgres" in answer:
+            # The server ends a session a moment after its client has closed it.
+            sql.execute("SET LOCAL lock_timeout = '10s'; SELECT pg_advisory_xact_lock(7)")
+        self.assertEqual(leases(answer), [])
+
+    @each("postgres")
+    def test_an_advisory_lock_is_released_when_the_work_throws(self, answer):
+        self.assertIn("the work failed", self.start(answer).finish("fail"))
+        self.assert_released(answer)
+
     @each(LOCKS)
     def test_the_lock_has_the_lease_and_is_released_when_the_work_throws(self, answer):
         a = self.start(answer)
@@ -220,7 +237,8 @@ class Answers(unittest.TestCase):
         a, b = self.overtake(answer)
         self.assertEqual(a.finish("A"), "done")
         self.start(answer, says="done")
-        self.assertEqual((b.finish("B"), leases(answer)), ("done", []))
+        self.assertEqual(b.finish("B"), "done")
+        self.assert_released(answer)
 
     @each(TOKENS)
     def test_an_expired_holder_is_refused_even_before_the_new_one_writes(self, answer):

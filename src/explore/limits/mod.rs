@@ -172,7 +172,7 @@ impl Limits {
 /// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
 pub(crate) fn worst_freeze(setup: &Setup) -> Params {
     let lock = setup.as_custom();
-    Holder::new(lock).longest_freeze().1.frozen_for(lock.pause)
+    Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)
 }
 
 fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {

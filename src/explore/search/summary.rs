@@ -236,10 +236,13 @@ fn asked(setup: &Setup) -> String {
         count => format!(", with the {count} faults that are set"),
     };
     format!(
-        "{}, the storage checks {}, a lease of {}, work of {}, {clients} clients{faults}",
+        "{}, the storage checks {}, {}, work of {}, {clients} clients{faults}",
         service_name(service),
         policy_name(storage),
-        exact(setup.granted_lease()),
+        setup
+            .granted_lease()
+            .finite()
+            .map_or("no expiry".into(), |it| format!("a lease of {}", exact(it))),
         exact(work),
     )
 }

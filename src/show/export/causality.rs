@@ -91,7 +91,9 @@ impl<'a> Past<'a> {
             EventKind::Reconnected { server } => return self.note_touch(event, server, true),
             EventKind::Granted { client, .. } if !several => (&mut self.granted, Some(client)),
             EventKind::KeySet { client, .. } => (&mut self.granted, Some(client)),
-            EventKind::NothingToRelease { client } => (&mut self.taken_back, Some(client)),
+            EventKind::NothingToRelease { client } | EventKind::StaysLocked { client, .. } => {
+                (&mut self.taken_back, Some(client))
+            }
             EventKind::Ended { client, why }
             | EventKind::WaiterGone { client, why }
             | EventKind::KeyGone { client, why } => (&mut self.taken_back, giver(client, why)),
@@ -168,7 +170,9 @@ impl<'a> Past<'a> {
             | EventKind::KeyGone { client, why } => {
                 giver(client, why).and_then(|giver| self.sent_by(&self.given_back, giver, now))
             }
-            EventKind::NothingToRelease { client } => self.sent_by(&self.given_back, client, now),
+            EventKind::NothingToRelease { client } | EventKind::StaysLocked { client, .. } => {
+                self.sent_by(&self.given_back, client, now)
+            }
             EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
                 let sent = &self.sent[write.client.index()];
                 sent.get(self.count_before(sent, write.sent)).copied()
@@ -331,6 +335,10 @@ fn giver(client: ClientId, why: Ended) -> Option<ClientId> {
     match why {
         Ended::Released => Some(client),
         Ended::Deleted { by } => Some(by),
-        Ended::Expired | Ended::Forgotten | Ended::Revoked => None,
+        Ended::Expired
+        | Ended::Forgotten
+        | Ended::Revoked
+        | Ended::Disconnected
+        | Ended::Shared => None,
     }
 }

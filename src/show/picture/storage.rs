@@ -299,6 +299,7 @@ impl Drawing<'_> {
                 "Refused: another lock value was there last".into(),
                 "Refused: wrong lock value".into(),
             ],
+            Refusal::Transaction => vec![format!("Refused: {client}’s lock is gone")],
             Refusal::Duplicate => return vec!["dropped: the same key".into(), "dropped".into()],
             Refusal::Sequencer => vec![format!("Refused: {service} says that it is not valid")],
         };

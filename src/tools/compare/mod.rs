@@ -125,6 +125,7 @@ fn plain(kind: EventKind) -> EventKind {
         | EventKind::Ended { .. }
         | EventKind::WaiterGone { .. }
         | EventKind::NothingToRelease { .. }
+        | EventKind::StaysLocked { .. }
         | EventKind::Prolonged { .. }
         | EventKind::KeyGone { .. }
         | EventKind::LeaderLost

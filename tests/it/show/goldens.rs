@@ -81,7 +81,7 @@ fn a_partition_in_every_service_matches_its_snapshot() {
 
 #[test]
 fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
-    let (service, lockdelay) = (ServiceKind::Chubby, seconds(10));
+    let (service, lockdelay) = (ServiceKind::Chubby, Some(seconds(10)));
     let params = Params { service, lockdelay, ..Params::default() };
     assert_golden_named("chubby-pause-any-lockdelay-10", params);
     let (storage, sequencer) = (Policy::Fencing, SequencerCheck::Checked);

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use lock_simulator::link::{KEYS, Key, Kind, Query, Value};
 use lock_simulator::sim::{
     Anchor, ClientId, ClockSetting, Direction, Duration, Fault, FaultKind, FaultList, Params,
-    Policy, Ppm, ReleaseMode, RenewMode, Renewal, Restart, Route, Scenario, SequencerCheck,
+    Policy, Pool, Ppm, ReleaseMode, RenewMode, Renewal, Restart, Route, Scenario, SequencerCheck,
     ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, Workload, limits,
 };
 use proptest::prelude::*;
@@ -123,10 +123,10 @@ fn fault_lists() -> impl Strategy<Value = FaultList> {
 
 prop_compose! {
     fn options()(
-        [mark, check, obey] in any::<[bool; 3]>(),
+        [mark, check, obey, dbtime] in any::<[bool; 4]>(),
         renew in choice(Renewal::ALL),
         // These mistakes are rare in practice. Here, each of them is in a quarter of the runs.
-        [release, extend, recheck, again] in [0..4_u8, 0..4, 0..4, 0..4],
+        [release, extend, recheck, again, pool, seldom] in [0..4_u8, 0..4, 0..4, 0..4, 0..4, 0..4],
         token in choice(TokenSource::ALL),
         clock in choice(ClockSetting::ALL),
         sequencer in choice(SequencerCheck::ALL),
@@ -155,7 +155,9 @@ prop_compose! {
             restart,
             slew,
             lag,
-            lockdelay,
+            lockdelay: (seldom != 0).then_some(lockdelay),
+            pool: if pool == 0 { Pool::Transaction } else { Pool::Session },
+            dbtime,
             ..Params::default()
         }
     }
@@ -241,7 +243,7 @@ prop_compose! {
             work: Duration::from_millis(work),
             latency: Duration::from_millis(latency),
             jitter: Duration::from_millis(jitter),
-            lockdelay: Duration::from_secs(lockdelay),
+            lockdelay: Some(Duration::from_secs(lockdelay)),
             seed,
             ..options
         })
