@@ -28,7 +28,7 @@ use reader::Reader;
 /// The longest query that is read, in bytes.
 pub const LONGEST: usize = 64 * 1024;
 
-/// The longest query that is printed, in bytes. Some programs that pass links on do not accept
+/// The longest query that is printed in full, in bytes. Some programs that pass links on do not accept
 /// longer ones.
 pub const LONGEST_PRINTED: usize = 2_000;
 

@@ -13,7 +13,7 @@ pub use words::{ASSUMPTIONS, Row};
 use crate::link::Query;
 use crate::sim::{
     ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
-    Starts, Time, World, limits,
+    Starts, Time, Workload, World, limits,
 };
 use holder::{Disruption, Holder};
 
@@ -80,6 +80,12 @@ impl Report {
     pub fn offer(&self) -> Option<LeaseOffer> {
         let fitting =
             self.lease.length.ok().filter(|it| *it != self.own.lease && !self.is_worse_for_run);
+        // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
+        // its lease for outages too, so only a stated freeze is a reason to shorten it.
+        let run = self.lease.witness;
+        let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
+        let has_reason = run.workload != Workload::Leader || !self.freeze.is_zero();
+        let fitting = fitting.filter(|it| *it > self.own.lease || *it >= least && has_reason);
         let turns_renewal_on = self.with_renewal.is_some();
         self.with_renewal.or(fitting).map(|lease| LeaseOffer { lease, turns_renewal_on })
     }
@@ -172,7 +178,7 @@ impl Limits {
 /// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
 pub(crate) fn worst_freeze(setup: &Setup) -> Params {
     let lock = setup.as_custom();
-    Holder::new(lock).longest_freeze().1.frozen_for(lock.pause)
+    Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)
 }
 
 fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {

@@ -9,7 +9,7 @@ use crate::show::run::{ClientAttempt, Interval, NEVER};
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::{Near, Weight, Wish};
 use crate::show::words::{message_name, service_name};
-use crate::sim::{Duration, Event, EventKind, Route, Time};
+use crate::sim::{Duration, Ended, Event, EventKind, Route, Time};
 
 impl Drawing<'_> {
     pub fn draw_clients(&mut self) {
@@ -180,6 +180,7 @@ impl Drawing<'_> {
             _ => false,
         };
         let both = both && !self.run.trace.events.iter().any(renews_blindly);
+        let both = both && client.turn.is_none_or(|turn| self.run.turns[turn].why != Some(Ended::Revoked));
         let is_left_behind = |event: &Event| event.kind.left_behind() == Some(client.id);
         let words = if self.run.trace.events.iter().any(is_left_behind) {
             forms(["has it only at the old server", "at the old server", "has no lock"])

@@ -54,6 +54,7 @@ pub fn verdict(run: &Run) -> Verdict {
     if !conditions.is_empty() {
         reason += &format!(" Also, {}.", clauses(run, &conditions));
     }
+    if main.is_some_and(|main| main.harm == Harm::Stepdown) { reason += " Giving up is the price of safety."; }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
@@ -138,7 +139,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
         Harm::MissedJob => format!("{why}.{}", progress::missed(run)),
         Harm::Stepdown => {
-            format!("{why}. A leader that cannot renew has to stop: that is the price of safety.")
+            why + "."
         }
         Harm::LateWrite if run.workload() == Workload::Cron => {
             format!("{why}. Nobody else sent it this time.")

@@ -42,7 +42,7 @@ impl World {
                 }
                 Workload::Cron => {
                     self.schedule.is_overfull()
-                        || is_quiet && self.is_schedule_done() && self.all_are(&[Idle, Hung, Over])
+                        || is_quiet && self.is_schedule_done() && self.all_are(&[Idle, Hung, Releasing, Over]) && self.those(&[Releasing]).all(|id| self.is_locked_out(id))
                 }
             }
     }

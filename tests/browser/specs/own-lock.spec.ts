@@ -71,7 +71,7 @@ test("a number that is ambiguous or too large is explained beside its field", as
   await open(page, "ask=lease");
   const work = page.getByRole("textbox", { name: "Length of my job" });
   const error = page.locator("#own-lock").getByRole("alert");
-  for (const [typed, why] of [["12,000", "is ambiguous"], ["1800", "It can be 0 to 300"]]) {
+  for (const [typed, why] of [["12,000", "is ambiguous"], ["49h", "It can be 0 to 48h"]]) {
     await work.fill(typed);
     await work.press("Enter");
     await expect(error).toContainText(why);

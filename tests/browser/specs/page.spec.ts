@@ -207,11 +207,11 @@ test("words of the sentence are controls, and the address follows", { tag: "@smo
 test("a length that is not possible is explained, and the run stays", async ({ page }) => {
   await open(page);
   const lease = page.getByRole("textbox", { name: "How long the lease lasts, in seconds" });
-  await lease.fill("900");
+  await lease.fill("49h");
   await lease.press("Enter");
-  await expect(page.locator("#simulator .tale").getByRole("alert")).toContainText("lease: “900” is not possible. It can be 0.5 to 120");
+  await expect(page.locator("#simulator .tale").getByRole("alert")).toContainText("lease: “49h” is not possible. It can be 0.5 to 48h");
   await expect(lease).toHaveValue("5");
-  await open(page, "lease=900");
+  await open(page, "lease=49h");
   await page.getByRole("button", { name: "Close this notice" }).click();
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });

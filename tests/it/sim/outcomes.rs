@@ -118,7 +118,7 @@ fn a_short_pause_does_no_harm_with_or_without_fencing() {
 fn a_has_token_33_and_b_34_and_both_send_them_along() {
     assert_eq!((TOKEN_A.to_string(), token_b().to_string()), ("33".into(), "34".into()));
     for base in services_and_policies().filter(Params::has_tokens) {
-        for &scenario in Scenario::ALL {
+        for &scenario in base.workload.scenarios() {
             let trace = run(Params { scenario, ..base });
             assert_eq!(acquired(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");
             assert_eq!(acquired(&trace, B).1, Some(token_b()), "{scenario:?} {base:?}");

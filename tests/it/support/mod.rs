@@ -6,11 +6,12 @@ pub mod schedules;
 
 use std::sync::LazyLock;
 
+use lock_simulator::explore::search::{Bounds, Scope};
 use lock_simulator::link::Query;
 use lock_simulator::show::{Run, verdict};
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Params, Policy, ServiceKind, Setup,
-    Span, SpanKind, Time, Token, Trace, Write,
+    Span, SpanKind, Time, Token, Trace, Workload, Write,
 };
 pub use random::{
     any_setups, custom_setups, long_setups, sample, setups, small_setups, workload_setups,
@@ -171,5 +172,7 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 /// Random runs with every key that are short enough for a search without shortcuts.
 pub fn search_bases() -> impl Iterator<Item = Setup> {
     let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
-    bases.filter(|setup| Trace::of(*setup).events.len() < 50)
+    // A job or a leader goes on working during a fault, so its faults have to be short too.
+    let is_brief = |setup: &Setup| setup.params().workload == Workload::Update || setup.params().jitter.is_zero() && Scope::new(setup, Bounds::default()).longest() <= seconds(10);
+    bases.filter(is_brief).filter(|setup| { let trace = Trace::of(*setup); trace.events.len() < 50 && trace.end < at(600_000) })
 }

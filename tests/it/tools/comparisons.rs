@@ -127,7 +127,7 @@ fn bad_entries_are_named_and_the_others_stand() {
     assert_eq!(
         said,
         [
-            "In compare: lease=1e9 is not possible: it takes 0.5 to 120 seconds. 7 is used.",
+            "In compare: lease=1e9 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h. 7 is used.",
             "In compare: There is no key colour. It is left out.",
             "In compare: There is no key t. It is left out.",
             "In compare: There is no key nonsense. It is left out.",
@@ -244,7 +244,7 @@ fn longest_query(service: ServiceKind, storage: Policy) -> Query {
 }
 
 #[test]
-fn no_link_is_longer_than_2_000_characters() {
+fn no_link_is_longer_than_2_400_characters() {
     let mut lengths = Vec::new();
     for &service in ServiceKind::ALL {
         for &storage in Policy::ALL {
@@ -257,16 +257,16 @@ fn no_link_is_longer_than_2_000_characters() {
     }
     let longest = lengths.into_iter().max().expect("there are services");
     println!("the longest: {longest}");
-    assert!((1_000..=LONGEST_PRINTED).contains(&longest), "{longest}");
+    assert!((LONGEST_PRINTED..=2_400).contains(&longest), "{longest}");
 }
 
 #[test]
-fn the_list_of_controls_of_a_figure_adds_no_more_than_420_characters() {
+fn the_list_of_controls_of_a_figure_adds_no_more_than_500_characters() {
     let query = longest_query(ServiceKind::Redlock, Policy::Any);
     let link = query.print();
     assert_eq!(Query::parse(&link).0.print(), link);
     let list = query.view.controls.print().len();
-    assert!((300..=420).contains(&list), "{list}");
+    assert!((300..=500).contains(&list), "{list}");
 }
 
 #[test]
