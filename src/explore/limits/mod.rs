@@ -13,7 +13,7 @@ pub use words::{ASSUMPTIONS, Row};
 use crate::link::Query;
 use crate::sim::{
     ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Protocol, Renewal, Scenario,
-    Setup, Starts, Time, World, limits,
+    Setup, Starts, Time, Workload, World, limits,
 };
 use holder::{Disruption, Holder};
 
@@ -80,6 +80,12 @@ impl Report {
     pub fn offer(&self) -> Option<LeaseOffer> {
         let fitting =
             self.lease.length.ok().filter(|it| *it != self.own.lease && !self.is_worse_for_run);
+        // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
+        // its lease for outages too, so only a stated freeze is a reason to shorten it.
+        let run = self.lease.witness;
+        let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
+        let has_reason = run.workload != Workload::Leader || !self.freeze.is_zero();
+        let fitting = fitting.filter(|it| *it > self.own.lease || *it >= least && has_reason);
         let turns_renewal_on = self.with_renewal.is_some();
         self.with_renewal.or(fitting).map(|lease| LeaseOffer { lease, turns_renewal_on })
     }
