@@ -214,7 +214,7 @@
     #draw() {
       const query = new URLSearchParams(this.#asked);
       const { service = "etcd", scenario = "pause", storage = "any" } = Object.fromEntries(query);
-      const hasPicture = /^(\w+-any|(etcd|zookeeper|chubby)-fencing)$/.test(`${service}-${storage}`);
+      const hasPicture = /^(\w+-any|(etcd|zookeeper|chubby|kubernetes|consul)-fencing)$/.test(`${service}-${storage}`);
       this.#figure.querySelector("img")?.remove();
       if (!hasPicture || scenario === "custom" || ![...query.keys()].every((key) => DRAWN.includes(key))) return;
       const name = [service, scenario, ...(storage === "any" ? [] : [storage])].join("-");

@@ -4,8 +4,7 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::Page;
-use crate::explore::table::{best_check, check_word, rows, settings};
-use crate::link::Query;
+use crate::explore::table::{best_check, check_word, column, has_usual_lengths, rows, settings};
 use crate::show::phrases::seconds;
 use crate::show::words::{capital, class_meaning, class_name, scenario_name, service_name};
 use crate::sim::{Outcome, OutcomeClass, Params, Policy, Scenario, ServiceKind};
@@ -18,6 +17,9 @@ const CHECKS: [(Option<Policy>, &str); 4] = [
     (Some(Policy::Value), "lock values"),
 ];
 
+/// More services side by side would not fit a phone, so the others get a second table.
+const SERVICES_PER_TABLE: usize = 5;
+
 /// The table, with the other settings of the run above.
 #[component]
 pub fn ServiceTable(page: Page) -> impl IntoView {
@@ -29,7 +31,7 @@ pub fn ServiceTable(page: Page) -> impl IntoView {
         let Params { service, scenario, storage, faults, .. } = Params::default();
         Params { service, scenario, storage, faults, ..page.query.get().params }
     });
-    let table = move || table(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0);
+    let table = move || tables(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0);
     let option = |(place, (_, says)): (usize, (Option<Policy>, &'static str))| {
         view! { <option value=place.to_string() selected=move || check.get() == place>{says}</option> }
     };
@@ -37,7 +39,9 @@ pub fn ServiceTable(page: Page) -> impl IntoView {
         {table}
         <p class="small">
             "Press a field to see its run. Lease "{move || seconds(params.get().lease)}", and "
-            {move || seconds(params.get().pause)} " of trouble. In the second column, the storage checks "
+            {move || seconds(params.get().pause)} " of trouble"
+            {move || has_usual_lengths(&params.get()).then_some(" (more with Kubernetes and Consul)")}
+            ". In the second column, the storage checks "
             <select
                 name="check"
                 data-id="check"
@@ -57,16 +61,33 @@ fn second(service: ServiceKind, params: &Params, check: Option<Policy>) -> Polic
     check.unwrap_or_else(|| best_check(&Params { service, ..*params }))
 }
 
-fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
-    let query = Query { params: *params, ..Query::default() };
+fn tables(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
     let mut used = Vec::new();
+    let tables = ServiceKind::ALL
+        .chunks(SERVICES_PER_TABLE)
+        .map(|services| table(services, params, check, &mut used))
+        .collect_view();
+    let key = OutcomeClass::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
+        view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
+    });
+    view! { {tables} <ul class="key">{key.collect_view()}</ul> }
+}
+
+/// Adds the classes that it shows to `used`.
+fn table(
+    services: &[ServiceKind],
+    params: &Params,
+    check: Option<Policy>,
+    used: &mut Vec<OutcomeClass>,
+) -> impl IntoView + use<> {
     let mut field = |service: ServiceKind, scenario: Scenario, storage: Policy| {
-        let settled = settings(&query, service, scenario, storage);
+        let column = column(params, service);
+        let settled = settings(&column.into(), service, scenario, storage);
         let word = check_word(storage);
         if settled.params.storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
-        if settled.params.lease != params.lease {
+        if settled.params.lease != column.lease {
             return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
         }
         let class = Outcome::of(settled.setup()).class();
@@ -83,31 +104,27 @@ fn table(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
         .map(|scenario| {
             let pair = |&service: &ServiceKind| {
                 let without = field(service, scenario, Policy::Any);
-                let with = field(service, scenario, second(service, &query.params, check));
+                let with = field(service, scenario, second(service, params, check));
                 view! { {without} {with} }
             };
-            let fields = ServiceKind::ALL.iter().map(pair).collect_view();
+            let fields = services.iter().map(pair).collect_view();
             view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> }
         })
         .collect();
-    let services = ServiceKind::ALL.iter().map(|&service| {
+    let names = services.iter().map(|&service| {
         view! { <th class="s" colspan="2" scope="colgroup">{service_name(service)}</th> }
     });
-    let checks = ServiceKind::ALL.iter().map(|&service| {
+    let checks = services.iter().map(|&service| {
         let with = check_word(second(service, params, check));
         view! { <th class="k" scope="col">"no check"</th> <th class="k" scope="col">{with}</th> }
-    });
-    let key = OutcomeClass::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
-        view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
     });
     view! {
         <table class="grid">
             <thead>
-                <tr><td class="first" rowspan="2"></td>{services.collect_view()}</tr>
+                <tr><td class="first" rowspan="2"></td>{names.collect_view()}</tr>
                 <tr>{checks.collect_view()}</tr>
             </thead>
             <tbody>{lines}</tbody>
         </table>
-        <ul class="key">{key.collect_view()}</ul>
     }
 }

@@ -1,6 +1,7 @@
 //! Every lock service in every scenario.
 
 use crate::link::Query;
+use crate::show::scenarios::with_lengths_of;
 use crate::sim::{Params, Policy, Scenario, ServiceKind, Workload};
 
 /// The services and scenarios of all cells for one update, row by row.
@@ -45,4 +46,20 @@ pub fn best_check(params: &Params) -> Policy {
 pub fn settings(query: &Query, service: ServiceKind, scenario: Scenario, storage: Policy) -> Query {
     let params = Params { service, scenario, storage, ..query.params };
     Query::from(params).settled()
+}
+
+/// Whether each service gets its own usual lease and pause. The defaults would show nothing with a
+/// service that takes 45 s to hand a lock on. Lengths that the reader has set count for all.
+pub fn has_usual_lengths(params: &Params) -> bool {
+    let usual = Params::default();
+    (params.lease, params.pause) == (usual.lease, usual.pause)
+}
+
+/// The settings for the columns of a service.
+pub fn column(params: &Params, service: ServiceKind) -> Params {
+    let Params { lease, pause, .. } = match has_usual_lengths(params) {
+        true => with_lengths_of(&Params::default(), service),
+        false => *params,
+    };
+    Params { service, lease, pause, ..*params }
 }

@@ -110,7 +110,7 @@ impl Notice {
             Notice::StorageWins => "Both storage and fencing are given.".into(),
             Notice::Unavailable { storage, service } => {
                 let lacks = match storage {
-                    Policy::Transaction => "whose lock is not in a SQL database",
+                    Policy::Transaction => "whose lock is not in an SQL database",
                     Policy::Value => "whose clients have no lock value",
                     Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
                         "which hands out no fencing token"

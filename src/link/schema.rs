@@ -112,7 +112,7 @@ keys! {
     SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
         always, params.scenario, word(Scenario::word), from_word(Scenario::from_word);
     STORAGE "storage": Kind::Choice(Policy::WORDS),
-        "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of a SQL database.",
+        "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
     MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
         |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;

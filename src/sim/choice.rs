@@ -46,7 +46,7 @@ choices! {
         Kubernetes = "kubernetes",
         /// An advisory lock of PostgreSQL.
         Postgres = "postgres",
-        /// A row with an expiry in a SQL database, as ShedLock uses it.
+        /// A row with an expiry in an SQL database, as ShedLock uses it.
         ShedLock = "shedlock",
         /// A key that a session of Consul has acquired.
         Consul = "consul",

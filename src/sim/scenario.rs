@@ -232,6 +232,10 @@ impl Setup {
             Workload::Update | Workload::Cron => {
                 after(Anchor::Work, INTO_WORK.min(self.job(client).work / 2))
             }
+            // With its usual values, client-go renews at just that moment.
+            Workload::Leader if self.params().is_timed_by_waiters() => {
+                after(Anchor::Work, INTO_TERM + INTO_WORK)
+            }
             Workload::Leader => after(Anchor::Work, INTO_TERM),
         };
         match self.params().scenario {

@@ -30,7 +30,7 @@ mod tests {
             assert!(notices.is_empty(), "{}", preset.print());
             assert_eq!(parsed, *preset);
         }
-        assert_eq!(presets.len(), (5 + 3) * 9);
+        assert_eq!(presets.len(), (9 + 5) * 9);
     }
 
     #[test]

@@ -304,6 +304,7 @@ fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
         | SearchedFault::Revoke => true,
         SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
         SearchedFault::Back if setup.params().goes_by_client_clocks() => true,
+        SearchedFault::Back if setup.params().is_timed_by_waiters() => is_slewed,
         // Most clients never look at their clock.
         SearchedFault::Back => {
             let looks = setup.clients().map(|client| setup.job(client));

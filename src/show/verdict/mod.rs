@@ -183,6 +183,9 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
             ),
         };
     }
+    if let Some(overtime) = progress::overtime(run) {
+        return format!("{why}.{overtime}");
+    }
     let first = run.turns.first();
     let redlock = run.servers().map(|all| match first.filter(|turn| turn.servers < all) {
         Some(turn) => format!(

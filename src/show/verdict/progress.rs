@@ -18,6 +18,12 @@ pub fn duplicate(run: &Run) -> Option<String> {
     let (turn, id) = (run.turns[first.turn?], first.id);
     let how = match turn.why? {
         Ended::Released => format!("{id} released the lock after {}", about(turn.span.length())),
+        Ended::Expired
+            if run.setup().params().goes_by_client_clocks()
+                && !run.is_lease_over(id, turn.span.to) =>
+        {
+            format!("{id}’s lock only looked expired")
+        }
         Ended::Expired if first.lost.is_some() => {
             format!("{id}’s lease ended before {id} was done")
         }
@@ -36,6 +42,22 @@ pub fn duplicate(run: &Run) -> Option<String> {
         ""
     };
     Some(format!(" {how}, and {} found it free.{tokens}", second.id))
+}
+
+/// That a leader of client-go worked on after a freeze, though another one had the lock.
+pub fn overtime(run: &Run) -> Option<String> {
+    let is_elected = run.setup().params().is_timed_by_waiters() && run.repeats();
+    run.tries().filter(|_| is_elected).find_map(|it| {
+        let (lost, learned) = (it.lost?, it.learned?);
+        let woke = it.freezes.last().filter(|freeze| freeze.contains(lost))?.to;
+        (woke < learned).then(|| {
+            format!(
+                " {} led for {} more after it woke: its library tries until its deadline.",
+                it.id,
+                about(learned.since(woke))
+            )
+        })
+    })
 }
 
 /// How many jobs were missed, and which lock stood in their way.

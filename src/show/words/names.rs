@@ -34,7 +34,7 @@ pub fn why_unavailable(policy: Policy, params: &Params) -> Option<&'static str> 
         _ if params.allows(policy) => None,
         Policy::Fencing => words.without_tokens,
         Policy::Value => words.without_values,
-        Policy::Transaction => Some("This lock is not in a SQL database."),
+        Policy::Transaction => Some("This lock is not in an SQL database."),
         Policy::Any | Policy::Conditional | Policy::Idempotent => None,
     }
 }

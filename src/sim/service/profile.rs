@@ -28,7 +28,7 @@ pub struct Profile {
     pub has_values: bool,
     /// Whether the storage can ask the service if a holder's token is still good.
     pub can_check_tokens: bool,
-    /// Whether the lock is in a SQL database, so that a write can commit together with it.
+    /// Whether the lock is in an SQL database, so that a write can commit together with it.
     pub has_transactions: bool,
     /// How often the usual client library renews, if it does.
     pub interval: RenewalInterval,

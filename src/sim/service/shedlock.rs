@@ -1,4 +1,4 @@
-//! ShedLock: a row with an expiry in a SQL database.
+//! ShedLock: a row with an expiry in an SQL database.
 //!
 //! What the model follows, by the sources of ShedLock 7.9 (`SqlStatementsSource`):
 //!

@@ -147,7 +147,7 @@ test("the recommendation begins with the lock service and the numbers of the run
 
 test("the table follows the run's lengths, and each of its cells opens its run", async ({ page }) => {
   await open(page, "pause=3");
-  const table = page.locator("#services table");
+  const table = page.locator("#services table").first();
   await table.scrollIntoViewIfNeeded();
   await expect(page.locator("#services")).toContainText("and 3 s of trouble");
   await page.getByRole("combobox", { name: "What the storage checks in the second column" }).selectOption("versions");

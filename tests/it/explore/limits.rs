@@ -32,7 +32,7 @@ fn locks() -> impl Iterator<Item = Setup> {
     sample(any_setups()).take(400).chain(rare.map(|link| linked(link).setup))
 }
 
-fn costs_the_lock(trace: &Trace) -> bool {
+pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     // The limits are about one turn with the lock, up to the end of its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
@@ -40,6 +40,10 @@ fn costs_the_lock(trace: &Trace) -> bool {
     };
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
+        // From then on, a waiter with the right timing takes over.
+        EventKind::PromiseOver => {
+            event.client() == Some(A) && trace.setup.params().is_timed_by_waiters()
+        }
         EventKind::GaveUp { .. }
         | EventKind::LearnedLoss { .. }
         | EventKind::Refused { .. }
@@ -143,6 +147,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
         let (Report { freeze, own, lease, fitting, .. }, link) = (Report::of(&setup), link(&setup));
         assert!(fitting.is_none_or(|limits| limits.survives(freeze)), "{link}");
         match own.survives(freeze) {
+            _ if !setup.params().has_lease() => assert!(lease.length.is_err(), "{link}"),
             true => {
                 assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
             }

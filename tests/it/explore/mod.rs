@@ -6,3 +6,4 @@ mod search;
 mod search_agrees;
 mod search_replays;
 mod search_stateright;
+mod worst_cases;

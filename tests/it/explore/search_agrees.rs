@@ -55,6 +55,13 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
         "service=redis&lease=1&release=naive&storage=conditional",
         "service=redis&lease=2&storage=value&retry=500&jitter=100",
         "service=redlock&nodes=3&lease=1&retry=500",
+        "service=kubernetes&lease=2&interval=1&storage=fencing",
+        "service=postgres&keepalive=2",
+        "service=postgres&storage=transaction",
+        "service=postgres&pool=transaction&seed=1",
+        "service=shedlock&lease=1&retry=500",
+        "service=shedlock&lease=1&retry=500&dbtime=on&storage=transaction",
+        "service=consul&lockdelay=1&latency=0",
     ] {
         assert_agree(link, Kinds::ALL, 1);
     }
@@ -69,6 +76,8 @@ fn the_search_agrees_with_brute_force_for_two_faults() {
         ("service=zookeeper&lease=1&tick=0.5&work=0&storage=fencing", "delay.crash.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "restart.crash"),
+        ("service=kubernetes&lease=1&interval=0.5&work=0&latency=100", "delay.crash.revoke"),
+        ("service=postgres&keepalive=1&work=0&latency=100", "delay.crash.failover"),
     ] {
         assert_agree(link, Kinds::read(kinds, '.').expect("these are kinds"), 2);
     }
@@ -158,6 +167,9 @@ fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
+        "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
+        "workload=leader&service=postgres&interval=1&deadline=1&keepalive=2&work=1&latency=0",
+        "workload=cron&service=shedlock&lease=1&every=2&hold=1&latency=0",
     ] {
         assert_agree(link, Kinds::ALL, 1);
     }

@@ -20,7 +20,7 @@ fn job(link: &str) -> Trace {
 }
 
 /// The settings after the next button.
-fn remedy(trace: &Trace) -> Params {
+pub(super) fn remedy(trace: &Trace) -> Params {
     match next(&Run::new(trace.clone())).action {
         Action::Remedy(params) => params,
         other => panic!("{}: {other:?}", link(&trace.setup)),

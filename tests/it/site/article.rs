@@ -1,14 +1,20 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use lock_simulator::explore::table::{cells, settings};
+use lock_simulator::explore::table::{cells, column, settings};
 use lock_simulator::link::Query;
 use lock_simulator::show::words::stored_name;
-use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
+use lock_simulator::sim::{Outcome, OutcomeClass, Params, Policy};
 
 use super::{generated, links};
 
 /// What the sentences around each link of the article claim.
-const CLAIMS: [(&str, &str, OutcomeClass); 31] = [
+const CLAIMS: [(&str, &str, OutcomeClass); 37] = [
+    ("service=kubernetes&workload=leader&lease=15&pause=30", "from B", OutcomeClass::Corrupted),
+    ("service=postgres", "from B", OutcomeClass::Safe),
+    ("service=postgres&scenario=normal&pool=transaction", "from B", OutcomeClass::Corrupted),
+    ("service=postgres&scenario=failover&storage=transaction", "from B", OutcomeClass::Protected),
+    ("service=shedlock&workload=cron&scenario=clock-jump", "from B", OutcomeClass::Duplicated),
+    ("service=consul&scenario=crash&lease=15", "from B", OutcomeClass::Safe),
     (
         "service=redis&workload=cron&scenario=late&lease=30&pause=2",
         "from B",
@@ -94,12 +100,14 @@ fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
 fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_none_loses_data() {
     for (service, scenario) in cells() {
         let of = |storage| {
-            let query = settings(&Query::default(), service, scenario, storage);
+            let query =
+                settings(&column(&Params::default(), service).into(), service, scenario, storage);
             Outcome::of(query.setup()).class()
         };
         assert_ne!(of(Policy::Conditional), OutcomeClass::Corrupted, "{service:?}, {scenario:?}");
         let is_lost = |(other, scenario)| {
-            let query = settings(&Query::default(), other, scenario, Policy::Any);
+            let query =
+                settings(&column(&Params::default(), other).into(), other, scenario, Policy::Any);
             other == service && Outcome::of(query.setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");

@@ -277,7 +277,13 @@ impl All {
         let clients: Vec<ClientId> = setup.clients().collect();
         let servers: Vec<ServerId> = ServerId::first(setup.servers()).collect();
         let with_keys = self.base.has_values();
+        let by_wall_clock = with_keys || self.base.service == ServiceKind::ShedLock;
         let is_slewed = self.base.clock == ClockSetting::Slew;
+        let set_clocks = |to| {
+            clients.iter().flat_map(move |&client| {
+                self.scope().jumps().map(|by| FaultKind::SetClock { client, to, by })
+            })
+        };
         let mut kinds = Vec::new();
         for kind in self.kinds.iter() {
             match kind {
@@ -317,7 +323,12 @@ impl All {
                         }
                     }
                 }
-                SearchedFault::Jump if with_keys || is_slewed => {
+                SearchedFault::Jump
+                    if self.base.service == ServiceKind::ShedLock && !self.base.dbtime =>
+                {
+                    kinds.extend(set_clocks(Direction::Ahead))
+                }
+                SearchedFault::Jump if by_wall_clock || is_slewed => {
                     for &server in &servers {
                         let jumps = self.scope().jumps();
                         kinds.extend(jumps.map(|by| FaultKind::Jump { server, by }));
@@ -335,11 +346,8 @@ impl All {
                 SearchedFault::Split if self.base.service != ServiceKind::Redlock => kinds.extend(
                     clients.iter().map(|&client| FaultKind::Split { client, length: None }),
                 ),
-                SearchedFault::Back if with_keys || is_slewed => {
-                    for &client in &clients {
-                        let (to, jumps) = (Direction::Back, self.scope().jumps());
-                        kinds.extend(jumps.map(|by| FaultKind::SetClock { client, to, by }));
-                    }
+                SearchedFault::Back if by_wall_clock || is_slewed => {
+                    kinds.extend(set_clocks(Direction::Back))
                 }
                 SearchedFault::Jump
                 | SearchedFault::Restart

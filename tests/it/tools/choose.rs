@@ -41,13 +41,14 @@ fn every_answer_is_in_one_language_and_is_run_by_the_snippet_tests() {
         let code = texts.collect::<Vec<_>>().join("\n");
         code.replace("LEASE_SECONDS", "19").replace("LEASE_MILLIS", "19000")
     });
-    let shown: BTreeSet<_> = all(19_000).map(|(_, advice)| advice.code).collect();
+    let shown: BTreeSet<_> =
+        all(19_000).map(|(_, advice)| advice.code).filter(|code| !code.is_empty()).collect();
     assert_eq!(shown, tested.collect());
 }
 
 #[test]
 fn code_and_picture_of_every_lock_have_the_readers_lease() {
-    for (system, advice) in all(19_000) {
+    for (system, advice) in all(19_000).filter(|(_, advice)| !advice.code.is_empty()) {
         let in_code = advice.code.contains("19").then_some(Duration::from_secs(19));
         assert_eq!(advice.run.map(|run| run.lease), in_code, "{system:?}");
     }
@@ -116,8 +117,20 @@ fn keywords_and_comment_marks_count_only_outside_names_strings_and_comments() {
 
 #[test]
 fn highlighting_keeps_the_text_and_closes_every_string() {
-    for (system, advice) in all(5000) {
+    for (system, advice) in all(5000).filter(|(_, advice)| !advice.code.is_empty()) {
         let (syntax, text): (Vec<_>, String) = highlight(&advice.code).into_iter().unzip();
         assert_eq!((text, syntax.last()), (advice.code, Some(&None)), "{system:?}");
+    }
+}
+
+#[test]
+fn somebody_who_runs_only_postgresql_is_sent_to_no_other_lock_service() {
+    for (system, advice) in
+        all(5000).filter(|(it, _)| it.have == Have::Postgres && it.target == Target::Sql)
+    {
+        assert!(
+            advice.says.contains("PostgreSQL") && advice.code.contains("advisory_xact_lock"),
+            "{system:?}"
+        );
     }
 }

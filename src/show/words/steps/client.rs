@@ -73,6 +73,11 @@ impl StepWriter<'_> {
                 "{me}’s library has heard nothing for too long, and assumes that the lock is lost. {me} does \
                  not ask it."
             ),
+            EventKind::LearnedLoss { heeded: true, .. }
+                if self.setup.params().is_timed_by_waiters() =>
+            {
+                format!("{me}’s library reports the lost lock only now, at its deadline.")
+            }
             EventKind::LearnedLoss { heeded: true, .. } => {
                 format!("{me} hears that it has lost the lock.")
             }
