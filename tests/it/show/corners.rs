@@ -147,13 +147,24 @@ fn work_that_outlasts_the_lease_loses_data_only_where_nobody_renews() {
     for &service in ServiceKind::ALL {
         let trace = linked(&format!("service={}&scenario=overrun", service.word()));
         let expected = match service {
-            ServiceKind::Etcd | ServiceKind::ZooKeeper | ServiceKind::Chubby => OutcomeClass::Safe,
-            ServiceKind::Redis | ServiceKind::Redlock => OutcomeClass::Corrupted,
+            ServiceKind::Etcd
+            | ServiceKind::ZooKeeper
+            | ServiceKind::Chubby
+            | ServiceKind::Kubernetes
+            | ServiceKind::Postgres
+            | ServiceKind::Consul => OutcomeClass::Safe,
+            ServiceKind::Redis | ServiceKind::Redlock | ServiceKind::ShedLock => {
+                OutcomeClass::Corrupted
+            }
         };
         assert_eq!(trace.outcome.class(), expected, "{service:?}");
         // In `delay` renewals stop at the write, or the holder would keep the lock until its write is answered.
-        let delayed = linked(&format!("service={}&scenario=delay", service.word()));
-        assert_eq!(delayed.outcome.class(), OutcomeClass::Corrupted, "{service:?}");
+        let delayed = linked(&format!("service={}&scenario=delay&pause=60", service.word()));
+        assert_eq!(
+            delayed.outcome.class() == OutcomeClass::Corrupted,
+            service != ServiceKind::Postgres,
+            "{service:?}"
+        );
     }
     let said = words::renewal_meaning(&Query::parse("scenario=delay").0.params);
     assert!(said.contains("would keep the lock"), "{said}");

@@ -17,9 +17,11 @@ fn custom(service: ServiceKind, more: &str) -> Trace {
 #[test]
 fn if_the_answer_is_lost_a_client_has_the_lock_and_does_not_know() {
     for &service in ServiceKind::ALL {
-        let trace = custom(service, "faults=lose:service-A:0");
+        // client-go reads the Lease first.
+        let asks = if service == ServiceKind::Kubernetes { 40 } else { 0 };
+        let trace = custom(service, &format!("faults=lose:service-A:{asks}ms"));
         let (held, known) = (granted(&trace, A), acquired(&trace, A).0);
-        assert_eq!(held, at(20), "{service:?}");
+        assert_eq!(held, at(asks + 20), "{service:?}");
         assert!(known > held + millis(50), "{service:?}: {known}");
         assert_eq!(
             (trace.outcome.accepted, ending(&trace).1),
@@ -39,11 +41,15 @@ fn a_lost_release_keeps_the_next_client_waiting_until_it_is_repeated_or_the_leas
         let wait = acquired(&trace, B).0.since(released);
         match service {
             // Its clients do not repeat a release that nobody answers.
-            ServiceKind::Redlock => assert!(wait > seconds(4), "{wait}"),
+            ServiceKind::Redlock | ServiceKind::Kubernetes | ServiceKind::ShedLock => {
+                assert!(wait > seconds(4), "{wait}")
+            }
             ServiceKind::Etcd
             | ServiceKind::ZooKeeper
             | ServiceKind::Redis
-            | ServiceKind::Chubby => {
+            | ServiceKind::Chubby
+            | ServiceKind::Postgres
+            | ServiceKind::Consul => {
                 assert!((millis(500)..seconds(2)).contains(&wait), "{service:?}: {wait}");
             }
         }

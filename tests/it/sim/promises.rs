@@ -4,7 +4,7 @@
 use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
 use lock_simulator::sim::{
     ClockSetting, Duration, EventKind, Fault, FaultKind, GaveUp, Params, ReleaseMode, RenewMode,
-    ServiceKind, Setup, SpanKind, Token, Trace,
+    ServiceKind, ServiceOption, Setup, SpanKind, Token, Trace,
 };
 use proptest::prelude::*;
 
@@ -15,7 +15,9 @@ fn any_setups() -> impl Strategy<Value = Setup> {
 /// Whether clients change a key that may be somebody else's by now.
 fn is_careless(params: &Params) -> bool {
     let is_careless = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
-    params.service == ServiceKind::Redis && is_careless
+    params.is_pooled()
+        || params.service == ServiceKind::Redis && is_careless
+        || params.has_option(ServiceOption::Release) && params.release == ReleaseMode::Naive
 }
 
 /// Whether the service itself can give a lock away that somebody may still rely on: a clock is set,
@@ -31,7 +33,13 @@ fn service_can_fail(setup: &Setup) -> bool {
     let is_jump = |fault: &Fault| matches!(fault.kind, FaultKind::Jump { .. });
     let slewed = params.clock == ClockSetting::Slew && setup.faults().iter().any(is_jump);
     let forgetful = setup.faults().iter().any(|fault| forgets(fault.kind));
-    slewed || params.has_values() && (careless || forgetful)
+    let is_set = setup.faults().iter().any(|it| matches!(it.kind, FaultKind::SetClock { .. }));
+    let trusts_clients = params.goes_by_client_clocks()
+        || params.is_timed_by_waiters() && params.clock == ClockSetting::Slew;
+    slewed
+        || careless
+        || !with_tokens().contains(&params.service) && forgetful
+        || trusts_clients && is_set
 }
 
 /// Whether the only clock faults are slewed, and nothing else can make the service fail.

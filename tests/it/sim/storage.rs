@@ -95,7 +95,8 @@ proptest! {
                         Refusal::Token { highest } => {
                             params.storage == Policy::Fencing && write.token < Some(highest)
                         }
-Refusal::Duplicate => params.storage == Policy::Idempotent,
+                        Refusal::Transaction => params.storage == Policy::Transaction,
+                        Refusal::Duplicate => params.storage == Policy::Idempotent,
                         Refusal::Sequencer => params.service == ServiceKind::Chubby,
                         Refusal::Version { stored: said } => {
                             params.storage == Policy::Conditional
