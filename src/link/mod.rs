@@ -28,7 +28,7 @@ use reader::Reader;
 /// The longest query that is read, in bytes.
 pub const LONGEST: usize = 64 * 1024;
 
-/// The longest query that is printed, in bytes. Some programs that pass links on do not accept
+/// The longest query that is printed in full, in bytes. Some programs that pass links on do not accept
 /// longer ones.
 pub const LONGEST_PRINTED: usize = 2_000;
 
@@ -259,8 +259,8 @@ mod tests {
         let said = notices("service=paxos");
         assert_eq!(
             said,
-            ["service=paxos is not possible: it takes etcd, zookeeper, redis, redlock or \
-              chubby. \
+            ["service=paxos is not possible: it takes etcd, zookeeper, redis, redlock, \
+              chubby, kubernetes, postgres, shedlock or consul. \
               etcd is used."]
         );
     }

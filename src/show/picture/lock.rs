@@ -103,7 +103,9 @@ impl Drawing<'_> {
     /// Draws a notch for each renewal. Returns how many there are.
     fn draw_renewals(&mut self, lane: Lane, turn: &Turn) -> usize {
         let own = self.run.tries().filter(|client| client.id == turn.client);
-        let is_within = |at: &&crate::sim::Time| **at > turn.span.from && **at < turn.lease_over;
+        let is_within = |at: &&crate::sim::Time| {
+            **at > turn.span.from && **at < turn.lease_over.min(self.axis.end())
+        };
         let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
         let renewals: Vec<_> = renewals.copied().collect();
         for &at in self.thinned(&renewals, 12.0, |at| (**at, **at)) {
@@ -306,10 +308,11 @@ impl Drawing<'_> {
         if self.view.form == Form::Thin {
             return;
         }
+        let what = if self.run.setup().params().has_lease() { "a lease" } else { "the lock" };
         let names = crate::show::words::clients(&double.clients);
         let words = vec![
-            format!("{names} both have a lease"),
-            "both have a lease".into(),
+            format!("{names} both have {what}"),
+            format!("both have {what}"),
             "both have it".into(),
             "both".into(),
         ];

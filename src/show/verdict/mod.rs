@@ -54,6 +54,9 @@ pub fn verdict(run: &Run) -> Verdict {
     if !conditions.is_empty() {
         reason += &format!(" Also, {}.", clauses(run, &conditions));
     }
+    if main.is_some_and(|main| main.harm == Harm::Stepdown) {
+        reason += " Giving up is the price of safety.";
+    }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
@@ -137,9 +140,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
         Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
         Harm::MissedJob => format!("{why}.{}", progress::missed(run)),
-        Harm::Stepdown => {
-            format!("{why}. A leader that cannot renew has to stop: that is the price of safety.")
-        }
+        Harm::Stepdown => why + ".",
         Harm::LateWrite if run.workload() == Workload::Cron => {
             format!("{why}. Nobody else sent it this time.")
         }
@@ -181,6 +182,9 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
                 "{why}. {writer} read before {victim} saved. The storage had not seen {new} yet, so it took {old}."
             ),
         };
+    }
+    if let Some(overtime) = progress::overtime(run) {
+        return format!("{why}.{overtime}");
     }
     let first = run.turns.first();
     let redlock = run.servers().map(|all| match first.filter(|turn| turn.servers < all) {

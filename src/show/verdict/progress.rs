@@ -18,10 +18,21 @@ pub fn duplicate(run: &Run) -> Option<String> {
     let (turn, id) = (run.turns[first.turn?], first.id);
     let how = match turn.why? {
         Ended::Released => format!("{id} released the lock after {}", about(turn.span.length())),
+        Ended::Expired
+            if run.setup().params().goes_by_client_clocks()
+                && !run.is_lease_over(id, turn.span.to) =>
+        {
+            format!("{id}’s lock only looked expired")
+        }
         Ended::Expired if first.lost.is_some() => {
             format!("{id}’s lease ended before {id} was done")
         }
-        Ended::Expired | Ended::Forgotten | Ended::Revoked | Ended::Deleted { .. } => {
+        Ended::Shared => return Some(format!(" {} got it on the same connection.", second.id)),
+        Ended::Disconnected
+        | Ended::Expired
+        | Ended::Forgotten
+        | Ended::Revoked
+        | Ended::Deleted { .. } => {
             format!("{id}’s lock ended after {}", about(turn.span.length()))
         }
     };
@@ -31,6 +42,22 @@ pub fn duplicate(run: &Run) -> Option<String> {
         ""
     };
     Some(format!(" {how}, and {} found it free.{tokens}", second.id))
+}
+
+/// That a leader of client-go worked on after a freeze, though another one had the lock.
+pub fn overtime(run: &Run) -> Option<String> {
+    let is_elected = run.setup().params().is_timed_by_waiters() && run.repeats();
+    run.tries().filter(|_| is_elected).find_map(|it| {
+        let (lost, learned) = (it.lost?, it.learned?);
+        let woke = it.freezes.last().filter(|freeze| freeze.contains(lost))?.to;
+        (woke < learned).then(|| {
+            format!(
+                " {} led for {} more after it woke: its library tries until its deadline.",
+                it.id,
+                about(learned.since(woke))
+            )
+        })
+    })
 }
 
 /// How many jobs were missed, and which lock stood in their way.
@@ -51,7 +78,10 @@ pub fn missed(run: &Run) -> String {
 /// Why the lock never becomes free, if it does not.
 pub fn stranded(run: &Run) -> Option<String> {
     let id = run.turns.last().filter(|turn| turn.span.to == NEVER)?.client;
-    if run.setup().params().lease.finite().is_none() {
+    if run.setup().params().is_pooled() {
+        return Some(" The lock stays until the pool closes its connection.".into());
+    }
+    if !run.setup().params().expires() {
         return Some(format!(" {id}’s lock never expires."));
     }
     let holder = run.client_at(id, NEVER);

@@ -20,8 +20,12 @@ impl StepWriter<'_> {
                 servers => format!("{me} asks all {servers} servers for the lock."),
             },
             EventKind::Refused { .. } => self.tell_refusal(index)?,
+            EventKind::Acquired { .. } if !self.setup.params().has_lease() => {
+                format!("{me} hears that it has the lock, for as long as its connection lives.")
+            }
+            EventKind::PromiseOver if !self.setup.params().has_lease() => return None,
             EventKind::Acquired { token, value, until } => {
-                let with = match (token, value) {
+                let with = match (token, value.filter(|_| self.setup.params().has_values())) {
                     (Some(token), _) => format!(", with token {token}"),
                     (None, Some(value)) => format!(", under the random value {value}"),
                     (None, None) => String::new(),
@@ -69,6 +73,11 @@ impl StepWriter<'_> {
                 "{me}’s library has heard nothing for too long, and assumes that the lock is lost. {me} does \
                  not ask it."
             ),
+            EventKind::LearnedLoss { heeded: true, .. }
+                if self.setup.params().is_timed_by_waiters() =>
+            {
+                format!("{me}’s library reports the lost lock only now, at its deadline.")
+            }
             EventKind::LearnedLoss { heeded: true, .. } => {
                 format!("{me} hears that it has lost the lock.")
             }
@@ -86,7 +95,11 @@ impl StepWriter<'_> {
                         ", leaves its token there,"
                     }
                     Policy::Value => ", leaves its lock value there,",
-                    Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => "",
+                    Policy::Any
+                    | Policy::Fencing
+                    | Policy::Conditional
+                    | Policy::Idempotent
+                    | Policy::Transaction => "",
                 };
                 format!("{me} reads {} from the storage{left} and begins its work.", value(stored))
             }
@@ -176,6 +189,9 @@ impl StepWriter<'_> {
                 };
                 format!("{me} skips job {period}: {why}.")
             }
+            EventKind::Lingers { until } if self.setup.params().service_keeps_hold() => {
+                format!("{me} sets its lock to end at {}, for its minimum hold.", instant(until))
+            }
             EventKind::Lingers { until } => {
                 format!("{me} puts off its release until {}, for its minimum hold.", instant(until))
             }
@@ -200,6 +216,7 @@ impl StepWriter<'_> {
             | EventKind::Ended { .. }
             | EventKind::WaiterGone { .. }
             | EventKind::NothingToRelease { .. }
+            | EventKind::StaysLocked { .. }
             | EventKind::KeySet { .. }
             | EventKind::KeyGone { .. }
             | EventKind::Prolonged { .. }
