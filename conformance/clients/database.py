@@ -4,8 +4,8 @@ import psycopg2
 from harness import eventually, settings
 
 
-def connect():
-    address = f"postgresql://postgres@{settings.host}:{settings.port}"
+def connect(server=f"{settings.host}:{settings.port}"):
+    address = f"postgresql://postgres@{server}"
     connection = eventually(lambda: psycopg2.connect(address, application_name=settings.name))
     connection.autocommit = True
     return connection.cursor()

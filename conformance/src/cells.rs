@@ -59,7 +59,7 @@ impl Cell {
     }
 }
 
-/// The services that can be run here.
+/// The services for which the harness has a client of its own.
 pub fn services() -> impl Iterator<Item = ServiceKind> {
     ServiceKind::ALL.iter().copied().filter(|&service| Service::of(service).is_some())
 }

@@ -126,7 +126,11 @@ fn endings(trace: &Trace) -> String {
     let words = ended.map(|(client, why)| match why {
         Ended::Released => format!("{client} gave it back"),
         Ended::Forgotten => format!("{client}’s was forgotten"),
-        Ended::Expired | Ended::Revoked | Ended::Deleted { .. } => format!("{client} lost it"),
+        Ended::Expired
+        | Ended::Revoked
+        | Ended::Disconnected
+        | Ended::Shared
+        | Ended::Deleted { .. } => format!("{client} lost it"),
     });
     list(words.collect())
 }

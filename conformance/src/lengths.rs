@@ -132,7 +132,10 @@ fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
         Protocol::Sessions(rules) if ends_with_a_lease(model, stretch) => {
             real(rules.scan.max(rules.bucket))
         }
-        Protocol::Sessions(_) | Protocol::Keys(_) => Duration::ZERO,
+        Protocol::Sessions(_)
+        | Protocol::Keys(_)
+        | Protocol::Record(_)
+        | Protocol::Connection(_) => Duration::ZERO,
     };
     // A client that asks again and again may be late by one such interval.
     let polls =
@@ -174,7 +177,13 @@ fn election(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
         _ if !matters => (0, 0),
         ServiceKind::ZooKeeper => (1, 0),
         ServiceKind::Etcd => (0, 2),
-        ServiceKind::Redis | ServiceKind::Redlock | ServiceKind::Chubby => (0, 0),
+        ServiceKind::Redis
+        | ServiceKind::Redlock
+        | ServiceKind::Chubby
+        | ServiceKind::Kubernetes
+        | ServiceKind::Postgres
+        | ServiceKind::ShedLock
+        | ServiceKind::Consul => (0, 0),
     };
     (Duration::from_secs(sooner), Duration::from_secs(later))
 }

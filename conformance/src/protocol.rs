@@ -67,13 +67,17 @@ pub enum Service {
 }
 
 impl Service {
-    /// The kind of client for a service; none for a service that nobody can run.
+    /// The kind of client for a service; none if the harness has no client of its own for it.
     pub fn of(service: ServiceKind) -> Option<Service> {
         match service {
             ServiceKind::Etcd => Some(Service::Etcd),
             ServiceKind::ZooKeeper => Some(Service::ZooKeeper),
             ServiceKind::Redis | ServiceKind::Redlock => Some(Service::Keys),
-            ServiceKind::Chubby => None,
+            ServiceKind::Chubby
+            | ServiceKind::Kubernetes
+            | ServiceKind::Postgres
+            | ServiceKind::ShedLock
+            | ServiceKind::Consul => None,
         }
     }
 }

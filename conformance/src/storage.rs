@@ -110,8 +110,8 @@ impl State {
 
     fn judge(&mut self, write: &Write) -> Result<u64, Refused> {
         match self.policy {
-            // No real run has idempotency keys.
-            Policy::Any | Policy::Idempotent => {}
+            // Only the clients of `black_box` have idempotency keys and transactions.
+            Policy::Any | Policy::Idempotent | Policy::Transaction => {}
             Policy::Fencing => {
                 if write.token.is_none_or(|token| token < self.highest) {
                     return Err(Refused::Token(self.highest));

@@ -52,6 +52,8 @@ pub enum Variant {
     LongQuery,
     /// Another transaction occupies the pooled connection on which the lock was taken.
     BusyPool,
+    /// The cut is made in the kernel, as soon as A has the lock, so no keepalive probe is answered.
+    DeadHost,
     /// A crash kills only the process that holds the lock, and not its child that does the work.
     Orphan,
 }
@@ -180,7 +182,8 @@ impl Prediction {
             self.timelines.iter().filter(|it| it.milestones().eq(real.milestones())).collect();
         let slack = self.tolerance.as_millis();
         let is_in_time = |milestone| {
-            let times = || alike.iter().filter_map(|it| it.time(milestone).zip(real.time(milestone)));
+            let times =
+                || alike.iter().filter_map(|it| it.time(milestone).zip(real.time(milestone)));
             times().any(|(model, real)| model <= real + slack)
                 && times().any(|(model, real)| real <= model + slack)
         };

@@ -2,6 +2,8 @@
 
 use askama::Template;
 
+use super::clients::{self, ClientRuns};
+use crate::conformance::clients::Case;
 use crate::conformance::{CellResult, LengthResult, Results, Tally};
 use crate::explore::table::{best_check, rows};
 use crate::link::Query;
@@ -14,6 +16,7 @@ struct Record<'a> {
     results: &'a Results,
     sections: Vec<Section<'a>>,
     stalls: u32,
+    clients: ClientRuns<'a>,
 }
 
 /// The cells of one service.
@@ -25,9 +28,14 @@ struct Section<'a> {
 }
 
 /// The page with all runs.
-pub fn conformance(results: &Results) -> String {
+pub fn conformance(results: &Results, cases: &[Case]) -> String {
     let stalls = results.cells.iter().flat_map(|cell| &cell.runs).map(|run| run.stalls).sum();
-    super::render(&Record { results, sections: sections(results), stalls })
+    super::render(&Record {
+        results,
+        sections: sections(results),
+        stalls,
+        clients: ClientRuns::of(cases),
+    })
 }
 
 #[derive(Template)]
@@ -36,12 +44,13 @@ struct Tried {
     usual: Params,
     tally: Tally,
     programs: String,
+    partly_tried: Vec<String>,
     untried: Vec<&'static str>,
 }
 
 /// The paragraph below the table. It counts only runs with the table's usual settings, apart from
 /// the latency.
-pub fn tried(results: &Results) -> String {
+pub fn tried(results: &Results, cases: &[Case]) -> String {
     let usual = Params::default();
     let is_in_table = |cell: &&CellResult| {
         let params @ Params { service, scenario, storage, latency, .. } =
@@ -52,13 +61,21 @@ pub fn tried(results: &Results) -> String {
     let sections = sections(results);
     let mut programs: Vec<String> = sections.iter().map(|it| it.program.clone()).collect();
     programs.dedup();
-    let untried =
-        ServiceKind::ALL.iter().filter(|&&service| sections.iter().all(|it| it.service != service));
+    let (partly_tried, untried): (Vec<ServiceKind>, Vec<ServiceKind>) = ServiceKind::ALL
+        .iter()
+        .filter(|&&service| sections.iter().all(|it| it.service != service))
+        .partition(|&&service| clients::services(cases).any(|it| it == service));
+    let what_ran = |service| {
+        let suffix =
+            if service == ServiceKind::ShedLock { "’s rules in our own SQL" } else { "" };
+        format!("{}{suffix}", service_name(service))
+    };
     super::render(&Tried {
         usual,
         tally: Tally::of(results.cells.iter().filter(is_in_table)),
         programs: list(&programs),
-        untried: untried.map(|&service| service_name(service)).collect(),
+        partly_tried: partly_tried.into_iter().map(what_ran).collect(),
+        untried: untried.into_iter().map(service_name).collect(),
     })
 }
 
@@ -123,7 +140,7 @@ fn merged<'a>(all: impl Iterator<Item = &'a LengthResult>) -> Vec<LengthResult> 
 }
 
 /// From one length to another, or the only one.
-fn range(least: u64, most: u64) -> String {
+pub(super) fn range(least: u64, most: u64) -> String {
     match [least, most].map(seconds) {
         [least, most] if least == most => least,
         [least, most] => [least, most].join("–"),
@@ -131,7 +148,7 @@ fn range(least: u64, most: u64) -> String {
 }
 
 /// Milliseconds as seconds, to the nearest hundredth.
-fn seconds(millis: u64) -> String {
+pub(super) fn seconds(millis: u64) -> String {
     let hundredths = (millis + 5) / 10;
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
 }

@@ -3,6 +3,7 @@
 //! page. `cargo xtask codegen` writes them.
 
 mod article;
+mod clients;
 mod conformance;
 mod contract;
 mod documents;
@@ -39,13 +40,14 @@ use render::render;
 ///
 /// # Errors
 ///
-/// If `conformance/results.json` cannot be read.
+/// If a record in `conformance` cannot be read.
 pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let results = serde_json::from_slice(&fs::read(root.join("conformance/results.json"))?)?;
+    let cases: Vec<_> = serde_json::from_slice(&fs::read(root.join("conformance/clients.json"))?)?;
     let pages = [
         ("first-screen", Owner::new().with(app::first_screen)),
-        ("conformance", conformance(&results)),
-        ("tried", tried(&results)),
+        ("conformance", conformance(&results, &cases)),
+        ("tried", tried(&results, &cases)),
         ("incidents", render(&incidents::Incidents)),
         ("embedding", guide()),
     ];

@@ -3,6 +3,7 @@
 mod architecture;
 #[cfg(feature = "cli")]
 mod cli;
+mod conformance;
 mod course;
 mod diagnosis;
 mod explore;

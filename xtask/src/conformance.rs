@@ -57,7 +57,8 @@ fn require_harness(sh: &Shell) -> Result<()> {
 /// Runs the program in `conformance`. Without arguments, it tries a sample of the table.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     require_harness(sh)?;
-    let mut harness = cmd!(sh, "cargo run --quiet --locked --package conformance -- {arguments...}");
+    let mut harness =
+        cmd!(sh, "cargo run --quiet --locked --package conformance -- {arguments...}");
     if let [command, rest @ ..] = arguments
         && command == "clients"
         && !rest.iter().any(|it| it == "--help" || it == "-h")
@@ -65,7 +66,8 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
         packages::require(sh, FOR_CLIENTS)?;
         harness = harness.env("PYTHONPATH", python_packages(sh)?);
         if conda_programs(rest).any(|program| which(program).is_err()) {
-            harness = harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
+            harness =
+                harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
         }
     }
     step("Real lock services", || Ok(harness.run()?))
@@ -74,10 +76,14 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
 /// The programs from conda-forge that `clients` needs with these arguments.
 fn conda_programs(arguments: &[String]) -> impl Iterator<Item = &str> {
     let wants_all = arguments.iter().all(|it| it.starts_with('-'));
-    [("kubernetes", "kube-apiserver"), ("kubernetes", "kube-controller-manager"), ("consul", "consul")]
-        .into_iter()
-        .filter(move |(service, _)| wants_all || arguments.iter().any(|it| it == service))
-        .map(|(_, program)| program)
+    [
+        ("kubernetes", "kube-apiserver"),
+        ("kubernetes", "kube-controller-manager"),
+        ("consul", "consul"),
+    ]
+    .into_iter()
+    .filter(move |(service, _)| wants_all || arguments.iter().any(|it| it == service))
+    .map(|(_, program)| program)
 }
 
 /// The folder with Kubernetes and Consul. Debian 12 has neither.

@@ -31,8 +31,6 @@ pub struct Selection {
     sample: bool,
 }
 
-fn word(case: &Case) -> &str { case.query.split(['=', '&']).nth(1).unwrap_or_default() }
-
 /// Runs cases, and adds each run to the record as soon as it ends.
 ///
 /// # Errors
@@ -43,13 +41,13 @@ pub async fn run(Selection { services, sample }: Selection) -> Result<()> {
         serde_json::from_slice(&fs::read(RECORD)?).context("clients.json is not in order")?;
     let mut chosen = Vec::new();
     for (place, case) in record.iter().enumerate() {
-        let setup = lock_simulator::link::Query::parse(&case.query).0.setup();
-        if services.is_empty() || services.iter().any(|it| it == word(case)) {
+        let setup = crate::claims::read(&case.query)?;
+        if services.is_empty() || services.iter().any(|it| it == setup.params().service.word()) {
             chosen.push((place, case.clone(), setup, Prediction::of(&setup, case.seconds)));
         }
     }
     if sample {
-        chosen.dedup_by_key(|(_, case, ..)| word(case).to_owned());
+        chosen.dedup_by_key(|(_, _, setup, _)| setup.params().service);
     }
     let (sandbox, starting) = (&Sandbox::new()?, &Mutex::new(()));
     let rounds = 0..if sample { 1 } else { crate::REPEAT };

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use anyhow::{Context as _, Result, ensure};
-use lock_simulator::conformance::clients::{Action, Case, Milestone, Variant};
-use lock_simulator::sim::{ClientId, Direction, Duration, FaultKind, Setup};
+use lock_simulator::conformance::clients::{Action, Milestone, Variant};
+use lock_simulator::sim::{ClientId, Direction, Duration, FaultKind, Pool, Setup};
 use rustix::process::{Pid, Signal, kill_process_group};
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
@@ -33,6 +33,7 @@ struct Settings {
     work: f64,
     hold: f64,
     every: f64,
+    keepalive: f64,
     /// How far the client's wall clock is ahead.
     skew: f64,
     storage: &'static str,
@@ -56,7 +57,8 @@ impl Script {
     /// Starts a client, and waits until it is ready to ask for the lock.
     pub async fn start(
         sandbox: &Sandbox,
-        (case, setup): (&Case, &Setup),
+        setup: &Setup,
+        variant: Option<Variant>,
         name: ClientId,
         server: SocketAddr,
         log: UnboundedSender<(Stamp, Milestone)>,
@@ -72,13 +74,14 @@ impl Script {
             work: seconds(params.work),
             hold: seconds(params.hold),
             every: seconds(params.every),
+            keepalive: seconds(params.keepalive),
             skew: skew(setup, name),
-            storage: if case.query.contains("storage=transaction") { "transaction" } else { params.storage.word() },
-            is_pooled: case.query.contains("pool="),
-            uses_database_time: case.query.contains("dbtime="),
-            variant: case.variant,
+            storage: params.storage.word(),
+            is_pooled: params.pool == Pool::Transaction,
+            uses_database_time: params.dbtime,
+            variant,
         };
-        let script = format!("clients/{}_client.py", super::word(case));
+        let script = format!("clients/{}_client.py", params.service.word());
         let folder = sandbox.folder("client")?;
         let errors = folder.join("log");
         let mut child = sandbox
@@ -97,7 +100,8 @@ impl Script {
         let (group, output) = group.zip(child.stdout.take()).context("a client ended at once")?;
         let mut lines = BufReader::new(output).lines();
         let programs = timeout(START, lines.next_line()).await.unwrap_or(Ok(None))?;
-        let programs = programs.with_context(|| format!("{name} is not ready: {}", last_line(&errors)))?;
+        let programs =
+            programs.with_context(|| format!("{name} is not ready: {}", last_line(&errors)))?;
         tokio::spawn(async move {
             while let Ok(Some(line)) = lines.next_line().await {
                 // `consul lock` prints lines of its own, too.

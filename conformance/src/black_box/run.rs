@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use lock_simulator::conformance::clients::{Case, Measurement, Milestone, Timeline};
-use lock_simulator::sim::{ClientId, FaultKind, ServiceOption, Setup, Time};
+use lock_simulator::sim::{ClientId, FaultKind, Pool, ServiceKind, ServiceOption, Setup, Time};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -22,34 +22,38 @@ use crate::time::{Stamp, real, sleep_until};
 enum Backend {
     Postgres(Box<Postgres>),
     /// No fault touches these. They end when this is dropped.
-    Untouched { _servers: Box<dyn Any> },
+    Untouched {
+        _servers: Box<dyn Any>,
+    },
 }
 
 impl Backend {
-    async fn start(sandbox: &Sandbox, case: &Case, setup: &Setup) -> Result<(Backend, SocketAddr)> {
+    async fn start(sandbox: &Sandbox, setup: &Setup) -> Result<(Backend, SocketAddr)> {
         fn untouched((servers, address): (impl Any, SocketAddr)) -> (Backend, SocketAddr) {
             (Backend::Untouched { _servers: Box::new(servers) }, address)
         }
-        Ok(match super::word(case) {
-            "kubernetes" => untouched(kubernetes::start(sandbox).await?),
-            "consul" => untouched(consul::start(sandbox).await?),
-            "postgres" | "shedlock" => {
+        Ok(match setup.params().service {
+            ServiceKind::Kubernetes => untouched(kubernetes::start(sandbox).await?),
+            ServiceKind::Consul => untouched(consul::start(sandbox).await?),
+            ServiceKind::Postgres | ServiceKind::ShedLock => {
                 let mut postgres = Postgres::start(sandbox).await?;
                 if setup.faults().iter().any(|it| it.kind == FaultKind::Failover) {
                     postgres.add_standby(sandbox).await?;
                 }
-                if case.query.contains("pool=") {
+                if setup.params().pool == Pool::Transaction {
                     postgres.add_pool(sandbox).await?;
                 }
                 let address = postgres.address();
                 (Backend::Postgres(Box::new(postgres)), address)
             }
-            "redis" | "zookeeper" => {
+            ServiceKind::Redis | ServiceKind::ZooKeeper => {
                 let servers = Servers::start(sandbox, Needs::of(setup)).await?;
                 let address = *servers.addresses().first().context("there is no server")?;
                 untouched((servers, address))
             }
-            _ => bail!("conformance/clients has no script for this service"),
+            ServiceKind::Etcd | ServiceKind::Redlock | ServiceKind::Chubby => {
+                bail!("conformance/clients has no script for this service")
+            }
         })
     }
 
@@ -74,12 +78,14 @@ pub struct Trial<'a> {
 impl<'a> Trial<'a> {
     /// Starts the servers and the clients.
     pub async fn prepare(sandbox: &'a Sandbox, case: &'a Case, setup: Setup) -> Result<Trial<'a>> {
-        let starting = timeout(START, Backend::start(sandbox, case, &setup));
+        let starting = timeout(START, Backend::start(sandbox, &setup));
         let (backend, address) = starting.await.context("the server does not answer")??;
         let (sender, log) = mpsc::unbounded_channel();
         let mut clients = Vec::new();
         for name in setup.clients() {
-            clients.push(Script::start(sandbox, (case, &setup), name, address, sender.clone()).await?);
+            clients.push(
+                Script::start(sandbox, &setup, case.variant, name, address, sender.clone()).await?,
+            );
         }
         Ok(Trial { sandbox, case, setup, clients, backend, log })
     }

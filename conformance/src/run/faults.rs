@@ -117,7 +117,9 @@ impl Stage {
                     Protocol::Keys(rules) => {
                         EventKind::Promoted { behind: rules.lag.unwrap_or_default() }
                     }
-                    Protocol::Sessions(_) => EventKind::LeaderLost,
+                    Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => {
+                        EventKind::LeaderLost
+                    }
                 };
                 self.note(first, what);
                 let elsewhere = self.servers.lock().await.fail_over().await?;

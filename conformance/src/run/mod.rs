@@ -143,7 +143,8 @@ impl Stage {
         if let Some(what) = scope::left_out(setup) {
             bail!("{what} cannot be run on real servers");
         }
-        let service = Service::of(params.service).context("nobody can run this service")?;
+        let service = Service::of(params.service)
+            .context("the harness has no client of its own for this service")?;
         let latency = real(params.latency);
         let storage = Storage::start(sandbox.ip(), params.storage).await?;
         let (to, heard) = mpsc::unbounded_channel();
@@ -278,7 +279,10 @@ impl Stage {
             Protocol::Sessions(rules) if !rules.bucket.is_zero() => {
                 soon.round_up(real(rules.bucket))
             }
-            Protocol::Sessions(_) | Protocol::Keys(_) => soon,
+            Protocol::Sessions(_)
+            | Protocol::Keys(_)
+            | Protocol::Record(_)
+            | Protocol::Connection(_) => soon,
         }
     }
 

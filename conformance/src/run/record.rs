@@ -176,7 +176,7 @@ impl Record {
         let servers = setup.servers();
         let rule = match setup.params().profile().protocol {
             Protocol::Keys(_) => Rule::Keys { majority: usize::from(setup.majority()), servers },
-            Protocol::Sessions(_) => Rule::Queue,
+            Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => Rule::Queue,
         };
         let forgot: Vec<(ServerId, Stamp)> = self
             .done

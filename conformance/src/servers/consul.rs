@@ -18,7 +18,11 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Program, SocketAddr)> {
         .arg(format!("-http-port={}", address.port()))
         .arg(format!("-server-port={}", sandbox.address().port()))
         .arg(format!("-serf-lan-port={}", sandbox.address().port()));
-    let mut program = Program::start(&mut command, Package::CondaForge("consul"), &sandbox.folder("consul")?.join("log"))?;
+    let mut program = Program::start(
+        &mut command,
+        Package::CondaForge("consul"),
+        &sandbox.folder("consul")?.join("log"),
+    )?;
     until_it_listens(&mut program, address).await?;
     Ok((program, address))
 }

@@ -149,9 +149,7 @@ impl Witness {
 /// The installed release.
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let output = sandbox.command("etcd").arg("--version").output().await;
-    let output = output.with_context(|| {
-        format!("etcd is not installed ({PACKAGE})")
-    })?;
+    let output = output.with_context(|| format!("etcd is not installed ({PACKAGE})"))?;
     let text = String::from_utf8_lossy(&output.stdout);
     let version = text.lines().find_map(|line| line.strip_prefix("etcd Version: "));
     Ok(version.context("etcd does not tell its version")?.trim().to_owned())

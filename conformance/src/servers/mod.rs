@@ -28,6 +28,9 @@ pub const START: Duration = Duration::from_secs(60);
 /// How long to wait for one answer of a server that may not be ready yet.
 const ATTEMPT: Duration = Duration::from_secs(2);
 
+const ONLY_CASES: &str =
+    "add the link to conformance/clients.json, and run `cargo xtask conformance clients`";
+
 /// The least jump of a clock that can be proven.
 const LEAST_JUMP: Duration = Duration::from_secs(2);
 
@@ -73,7 +76,11 @@ impl Needs {
             | ServiceKind::ZooKeeper
             | ServiceKind::Redis
             | ServiceKind::Redlock
-            | ServiceKind::Chubby => setup.servers(),
+            | ServiceKind::Chubby
+            | ServiceKind::Kubernetes
+            | ServiceKind::Postgres
+            | ServiceKind::ShedLock
+            | ServiceKind::Consul => setup.servers(),
         };
         let tick = crate::time::real(params.tick);
         // In that scenario the replica must not know of the lock, however busy the machine is.
@@ -127,6 +134,10 @@ impl Servers {
                     Servers::Redis(redis::Redis::start(sandbox, count, needs.clock).await?)
                 }
                 ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
+                ServiceKind::Kubernetes
+                | ServiceKind::Postgres
+                | ServiceKind::ShedLock
+                | ServiceKind::Consul => bail!(ONLY_CASES),
             })
         };
         let word = needs.service.word();
@@ -291,6 +302,10 @@ pub async fn version(sandbox: &Sandbox, service: ServiceKind) -> Result<String> 
         ServiceKind::ZooKeeper => zookeeper::version(sandbox).await,
         ServiceKind::Redis | ServiceKind::Redlock => redis::version(sandbox).await,
         ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
+        ServiceKind::Kubernetes
+        | ServiceKind::Postgres
+        | ServiceKind::ShedLock
+        | ServiceKind::Consul => bail!(ONLY_CASES),
     }
 }
 

@@ -62,7 +62,11 @@ impl Postgres {
         );
         fs::write(folder.join("pool.ini"), settings)?;
         let mut command = unprivileged(sandbox, "/usr/sbin/pgbouncer", &folder)?;
-        let mut program = Program::start(command.arg("pool.ini"), Package::Debian("pgbouncer"), &folder.join("log"))?;
+        let mut program = Program::start(
+            command.arg("pool.ini"),
+            Package::Debian("pgbouncer"),
+            &folder.join("log"),
+        )?;
         until_it_listens(&mut program, address).await?;
         self.pool = Some(Server { address, folder, program });
         Ok(())
@@ -101,10 +105,14 @@ impl Server {
     async fn start(sandbox: &Sandbox, folder: PathBuf) -> Result<Server> {
         let address = sandbox.address();
         let mut command = unprivileged(sandbox, tool("postgres")?, &folder)?;
-        command
-            .args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"])
-            .args(["-h", &address.ip().to_string(), "-p", &address.port().to_string()]);
-        let mut program = Program::start(&mut command, Package::Debian("postgresql"), &folder.join("log"))?;
+        command.args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"]).args([
+            "-h",
+            &address.ip().to_string(),
+            "-p",
+            &address.port().to_string(),
+        ]);
+        let mut program =
+            Program::start(&mut command, Package::Debian("postgresql"), &folder.join("log"))?;
         until_it_works([&mut program], || execute(sandbox, address, "SELECT")).await?;
         Ok(Server { address, folder, program })
     }

@@ -43,11 +43,7 @@ impl Program {
             .stdout(file.try_clone()?)
             .stderr(file)
             .spawn()
-            .with_context(|| {
-                format!(
-                    "{name} cannot be started; install it ({package})"
-                )
-            })?;
+            .with_context(|| format!("{name} cannot be started; install it ({package})"))?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));
         let pid = pid.with_context(|| format!("{name} ended at once"))?;
         Ok(Program { child, pid, name, log: log.to_owned() })

@@ -199,9 +199,7 @@ impl Witness {
 /// The installed release.
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let output = sandbox.command("redis-server").arg("--version").output().await;
-    let output = output.with_context(|| {
-        format!("Redis is not installed ({PACKAGE})")
-    })?;
+    let output = output.with_context(|| format!("Redis is not installed ({PACKAGE})"))?;
     let text = String::from_utf8_lossy(&output.stdout);
     let version = text.split_whitespace().find_map(|word| word.strip_prefix("v="));
     Ok(version.context("Redis does not tell its version")?.to_owned())

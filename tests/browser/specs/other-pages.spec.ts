@@ -18,7 +18,7 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
       await page.emulateMedia({ colorScheme });
       await page.goto(name);
       // The sections about each service are alike, and axe would take long for all their cells.
-      await page.locator("main > section:nth-of-type(n + 4)").evaluateAll((all) => all.forEach((it) => it.remove()));
+      await page.locator("main > section:nth-of-type(n + 4):not(:has(#clients))").evaluateAll((all) => all.forEach((it) => it.remove()));
       expect(await axe(page), colorScheme).toEqual([]);
     }
     await page.reload();

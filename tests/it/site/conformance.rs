@@ -2,9 +2,14 @@
 
 use lock_simulator::conformance::{Difference, LengthResult, Results, RunResult};
 use lock_simulator::link::Query;
-use lock_simulator::site::{conformance as page, tried};
+use lock_simulator::site::{conformance, tried};
 
 use super::{links, root};
+use crate::conformance::cases;
+
+fn page(results: &Results) -> String {
+    conformance(results, &[])
+}
 
 fn recorded() -> Results {
     let text = std::fs::read(root().join("conformance/results.json")).expect("there are results");
@@ -114,22 +119,22 @@ fn text_stays_text() {
 #[test]
 fn the_table_claims_agreement_only_for_the_runs_that_agree() {
     let mut results = whole();
-    assert!(tried(&results).contains("216 of 216 runs"));
+    assert!(tried(&results, &[]).contains("216 of 216 runs"));
     results.cells[0].runs[0].outcome.push(difference());
-    assert!(tried(&results).contains("215 of 216 runs"));
-    assert!(tried(&results).contains("We did not run Chubby."));
+    assert!(tried(&results, &[]).contains("215 of 216 runs"));
+    assert!(tried(&results, &[]).contains("We did not run Chubby."));
 }
 
 #[test]
 fn a_run_with_other_settings_than_those_of_the_page_confirms_nothing() {
     let mut results = whole();
     results.cells.retain(|cell| cell.lease == "2");
-    assert!(tried(&results).contains(" 0 of 0 runs"));
+    assert!(tried(&results, &[]).contains(" 0 of 0 runs"));
 }
 
 #[test]
 fn every_element_of_the_page_is_closed() {
-    let page = page(&whole());
+    let page = conformance(&whole(), &cases()[..1]);
     let mut open: Vec<&str> = Vec::new();
     for tag in page.split('<').skip(2) {
         let (tag, _) = tag.split_once('>').expect("a tag ends");
@@ -141,4 +146,27 @@ fn every_element_of_the_page_is_closed() {
         open.retain(|name| !["meta", "base", "link"].contains(name));
     }
     assert!(open.is_empty(), "{open:?}");
+}
+
+#[test]
+fn the_table_says_which_services_had_only_selected_cases() {
+    let text = tried(&whole(), &cases());
+    let partly =
+        "For Kubernetes, PostgreSQL, ShedLock’s rules in our own SQL and Consul, we ran only";
+    assert!(text.contains(partly), "{text}");
+    assert_eq!(text.matches("We did not run").count(), 1);
+    assert!(tried(&whole(), &[]).contains("We did not run Consul."));
+}
+
+#[test]
+fn a_run_that_failed_is_published_with_its_versions_and_the_explanation() {
+    let mut case = cases().pop().expect("there are cases");
+    case.runs.truncate(2);
+    (case.runs[0].timeline, case.runs[0].programs) = (Err("no port".into()), "kazoo 0.1".into());
+    case.explanation = Some("It was taken.".into());
+    let page = conformance(&whole(), &[case]);
+    for part in ["1 of 2 runs agree", "✗", "A run failed: no port", "kazoo 0.1", "It was taken."]
+    {
+        assert!(page.contains(part), "{part}");
+    }
 }
