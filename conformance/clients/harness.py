@@ -37,4 +37,10 @@ def version(program):
 
 
 def work():
-    time.sleep(settings.work)
+    """Makes no progress while the process is frozen, like a computation. One long sleep would."""
+    left = settings.work
+    while left > 0:
+        before = time.monotonic()
+        time.sleep(min(left, 0.05))
+        elapsed = time.monotonic() - before
+        left -= elapsed if elapsed < 1 else 0

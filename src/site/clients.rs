@@ -58,6 +58,10 @@ impl<'a> ClientRuns<'a> {
 }
 
 impl ComparedCase<'_> {
+    fn service(&self) -> &'static str {
+        service_name(self.query.params.service)
+    }
+
     fn agreeing(&self) -> usize {
         self.case.runs.iter().filter(|run| self.model.agrees_with(run)).count()
     }

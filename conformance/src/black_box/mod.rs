@@ -64,7 +64,9 @@ pub async fn run(Selection { services, sample }: Selection) -> Result<()> {
         let (case, agrees) = (&mut record[place], model.agrees_with(&run));
         let verdict = if agrees { "agrees " } else { "DIFFERS" };
         println!("{verdict} {}\n    {}", case.query, serde_json::to_string(&run.timeline)?);
-        unexplained += usize::from(!agrees && case.explanation.is_none());
+        // An explanation of a difference that has been mended does not excuse a new one.
+        let is_known = case.runs.last().is_some_and(|last| !model.agrees_with(last));
+        unexplained += usize::from(!(agrees || is_known && case.explanation.is_some()));
         if !sample {
             case.runs.push(run);
             fs::write(RECORD, serde_json::to_string_pretty(&record)? + "\n")?;
