@@ -22,6 +22,8 @@ let isTyping = false;
 const first = place.innerHTML;
 function showWaiting() {
   place.classList.add("waiting");
+  // The static run could give the answer to a question away.
+  place.querySelector(".lk").toggleAttribute("data-asking", query.has("quiz"));
   place.querySelector(".cap").textContent = "Loading your run …";
   place.querySelector(".why").textContent = "";
 }

@@ -9,7 +9,7 @@ use super::{browser, handles, lesson};
 use crate::link::View;
 use crate::show::phrases::seconds;
 use crate::show::{Action, Answer, Beat, Place, Question};
-use crate::sim::{Params, Time};
+use crate::sim::{Params, Policy, Time};
 
 /// Where the whole page is, from a figure.
 const WHOLE_PAGE: &str = "../?";
@@ -162,8 +162,12 @@ pub fn act(page: Page) {
             page.play(0.0);
         }
         Action::Remedy(params) => {
+            // Tokens appear with the grants, so that story is told from its beginning.
+            let has_new_tokens = params.storage == Policy::Fencing
+                && page.query.get_untracked().params.storage != Policy::Fencing;
             show(params);
-            page.play(page.scene.get_untracked().story.decisive());
+            let story = &page.scene.get_untracked().story;
+            page.play(if has_new_tokens { story.after(0) } else { story.decisive() });
         }
         Action::Grow => handles::grow(page),
     }

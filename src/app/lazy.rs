@@ -51,7 +51,7 @@ chunk!(options from run: |page| view! { <Options page /> });
 chunk!(also from run: |page| view! { <Also page /> });
 chunk!(compare from run: |page| view! { <Compare page /> });
 chunk!(faults from faults: |page| view! { <Faults page /> });
-chunk!(course from course: |page| view! { <Course page /> });
+chunk!(course from faults: |page| view! { <Course page /> });
 chunk!(share from share: |page| view! { <Share page /> });
 chunk!(answers from answers: |page| view! { <Answers page /> });
 chunk!(service_table from choose: |page| view! { <ServiceTable page /> });

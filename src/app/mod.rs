@@ -135,7 +135,7 @@ fn Story(page: Page) -> impl IntoView {
     view! {
         <Notices page />
         <div class=class data-asking=is_asking hidden=move || page.player.now.get().shows_summary>
-            <fieldset disabled=is_asking><Sentence page /></fieldset>
+            <Sentence page />
             <Stage page />
             <div class="along">
                 <Moments page />

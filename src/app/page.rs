@@ -126,7 +126,9 @@ impl Page {
         });
         let setups = Memo::new(move |_| {
             let query = attack.get().map_or_else(|| query.get(), Query::from);
-            (query.setup(), query.other().map(|other| other.setup()))
+            // The other run could give the answer to a question away.
+            let other = query.other().filter(|_| query.view.quiz.is_none());
+            (query.setup(), other.map(|other| other.setup()))
         });
         let scene = derived(move |before| {
             let ((setup, other), before) = (setups.get(), before.map(Arc::as_ref));

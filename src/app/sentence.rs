@@ -171,7 +171,7 @@ fn Choice(
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
-        <select data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+        <select disabled=move || page.question().is_some() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
             {move || words().map(option).collect_view()}
         </select>
     })
@@ -196,6 +196,7 @@ fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
         <input
             type="text"
             data-id=label
+            disabled=move || page.question().is_some()
             inputmode="decimal"
             autocomplete="off"
             size="1"

@@ -28,6 +28,7 @@ fn press(page: Page, event: &web_sys::KeyboardEvent) {
     let is_presented = page.is_presented.get_untracked();
     let turns_slides = is_presented && !matches("input, select");
     match event.key().to_ascii_lowercase().as_str() {
+        "z" if is_presented || page.question().is_some() => return,
         // Fields have an undo of their own while somebody types.
         "z" if has_control && !event.alt_key() && !browser::is_typing() => {
             browser::undo(event.shift_key())

@@ -60,7 +60,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "The shortest lease",
-        task: "A works for 40\u{a0}s, and renews its etcd lease after each third of it. Find the shortest lease that keeps the lock through any freeze of 12\u{a0}s.",
+        task: "A works for 40\u{a0}s, and renews its etcd lease whenever a third of the lease is over. Find the shortest lease, in whole seconds, that keeps the lock through any freeze of 12\u{a0}s.",
         start: "scenario=normal&pause=12&work=40",
         keys: &[&LEASE],
         goal: ShortestLease,
@@ -96,7 +96,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Two holders with Redis",
-        task: "Redis has a replica that lags a little behind. With one fault, give A and B a valid lease at the same time.",
+        task: "Redis has a replica that lags 0.1\u{a0}s behind. A lease is valid for the 5\u{a0}s that were promised, or until its release. With one fault, give A and B a valid lease at the same time.",
         start: "service=redis&scenario=normal",
         keys: &[],
         goal: Break(bounds(
@@ -112,7 +112,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Two holders with Redlock",
-        task: "Redlock has three servers here, and a client needs two of them. With up to two faults, give A and B a valid lease at the same time.",
+        task: "Redlock has three servers here, and a client needs two of them for a lease of 5\u{a0}s. With up to two faults, give A and B a valid lease at the same time.",
         start: "service=redlock&scenario=normal&nodes=3",
         keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON)),
@@ -137,7 +137,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "A counter as the token",
-        task: "A counter in Redis gives out fencing tokens. The storage checks them on reads and writes. Lose data with one fault.",
+        task: "A counter in Redis gives out fencing tokens, and the replica lags 0.1\u{a0}s behind. The storage checks them on reads and writes. Lose data with one fault.",
         start: "service=redis&scenario=normal&storage=fencing&mark=on&token=incr",
         keys: &[],
         goal: Break(bounds(

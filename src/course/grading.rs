@@ -153,7 +153,7 @@ fn of_lease(setup: &Setup) -> Grade {
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
     let grade = if !report.own.survives(report.freeze) {
         let reason = format!(
-            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock."
+            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. Its next renewal comes too late."
         );
         Grade::new(false, "This run beats your lease.", reason)
     } else if report.fitting.is_some_and(|shortest| shortest.lease < report.own.lease) {

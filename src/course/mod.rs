@@ -61,13 +61,17 @@ impl Exercise {
         }
     }
 
-    /// The same link, but with the start as its run if it has no run of its own.
+    /// The same link, with what it leaves out: the start if it has no run, or the scenario of a defence.
     pub fn open(&self, link: Query) -> Query {
-        let is_bare = link.params == Params::default();
-        Query {
-            params: if is_bare { Query::parse(self.start).0.params } else { link.params },
-            ..link
-        }
+        let (start, usual) = (Query::parse(self.start).0.params, Params::default());
+        let params = match self.goal {
+            _ if link.params == usual => start,
+            Goal::Defend(_) | Goal::ShortestLease if link.params.scenario == usual.scenario => {
+                Params { scenario: start.scenario, ..link.params }
+            }
+            Goal::Break(_) | Goal::Defend(_) | Goal::ShortestLease => link.params,
+        };
+        Query { params, ..link }
     }
 
     /// Why a link is no answer, if it changes something that is locked.

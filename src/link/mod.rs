@@ -151,6 +151,12 @@ impl Query {
             Some(false) | None => {}
         }
         reader.check();
+        // An exercise with the default run stands for its start. A link that spells this run out
+        // means it as an answer.
+        let names_run = KEYS.iter().any(|key| key.is_of_run() && reader.was_given(key.name));
+        if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
+            reader.query.params = Setup::default().as_custom();
+        }
         let Reader { mut query, mut notices, .. } = reader;
         if let Some(text) = compare {
             let wrong = query.read_other(&text).into_iter();

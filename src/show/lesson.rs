@@ -20,14 +20,20 @@ pub const STOPS: [Stop; 9] = [
     stop("", "Any client can freeze, for example in a long garbage collection."),
     stop("storage=fencing", "The storage can refuse a client whose turn is over."),
     stop("storage=fencing&pause=3", "Both lines stay if B reads after A has saved."),
-    stop("storage=fencing&pause=5.2", "The storage refuses 33 only after it has seen 34."),
-    stop("storage=fencing&mark=on&pause=5.2", "A new holder shows its token first, when it reads."),
+    stop("storage=fencing&pause=5.2", "A is told “saved”, and its line still gets lost."),
+    stop(
+        "storage=fencing&mark=on&pause=5.2",
+        "B shows its token first. Now A knows that it has not saved.",
+    ),
     stop("service=redlock", "More servers do not help against a freeze. Redlock has no tokens."),
     stop(
         "service=redlock&storage=conditional",
-        "A write can name the version that its client has read.",
+        "The storage can refuse a write if the file has changed since the read.",
     ),
-    stop("service=redlock&scenario=clock-jump", "A lock that trusts clocks can have two holders."),
+    stop(
+        "service=redlock&scenario=clock-jump",
+        "A clock that jumps ends A’s lease early. A still counts on it.",
+    ),
     stop(
         "service=redlock&scenario=clock-jump&storage=conditional",
         "Versions protect the data even when the lock fails.",

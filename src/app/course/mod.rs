@@ -45,13 +45,11 @@ pub fn Course(page: Page) -> impl IntoView {
 
     let grader = Grader::new(page);
     let opened = page.query.get_untracked();
-    Effect::new(move |has_tried: Option<bool>| {
+    Effect::new(move || {
         // Opening somebody's solution does not solve the exercise.
-        let has_tried = has_tried == Some(true) || page.query.get() != opened;
-        if grader.is_solved() && has_tried {
+        if grader.is_solved() && page.query.get() != opened {
             solutions.add(&page.query.get());
         }
-        has_tried
     });
     let number = Memo::new(move |_| page.query.get().view.exercise);
     let event = move || {
@@ -170,11 +168,11 @@ fn Help(page: Page, number: u8, exercise: &'static Exercise) -> impl IntoView {
     };
     let restart = move |_| page.turn(Change::Step, answer(page, number, Query::default()));
     view! {
+        <ol class="hints" aria-live="polite">{hints}</ol>
         <p class="row">
             <button class="btn" on:click=move |_| shown.update(|shown| *shown = (*shown + 1) % (all + 1))>{says}</button>
             <button class="btn" hidden=!matches!(exercise.goal, Goal::Break(_)) on:click=claim>"It cannot be done"</button>
             <button class="txt line" on:click=restart>"Start again"</button>
         </p>
-        <ol class="hints" aria-live="polite">{hints}</ol>
     }
 }

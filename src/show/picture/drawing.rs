@@ -134,12 +134,12 @@ impl<'a> Drawing<'a> {
         self.add(layer, Shape::Line { points: vec![from, to], pen });
     }
 
-    /// A line with a head at its end. It passes behind the bars.
+    /// A line with a head at its end.
     pub fn arrow(&mut self, from: Point, to: Point, pen: Pen) {
         let (sine, cosine) = (to.1 - from.1).atan2(to.0 - from.0).sin_cos();
         let neck = (to.0 - 8.0 * cosine, to.1 - 8.0 * sine);
         let barb = |side: f64| (neck.0 + side * sine, neck.1 - side * cosine);
-        self.line(Layer::Wire, from, neck, pen);
+        self.line(Layer::Mark, from, neck, pen);
         self.area(Layer::Mark, [to, barb(4.5), barb(-4.5)], Look::fill(pen.ink));
     }
 

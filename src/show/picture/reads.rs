@@ -19,8 +19,8 @@ impl Drawing<'_> {
             let storage = self.lanes.storage;
             let ink = Ink::Client(read.client, Shade::Edge);
             let x = |at| self.x(at).max(self.left + 4.0);
-            // An empty storage has room for the words, in two rows.
-            let row = [0.3, 0.74][read.client.index() % 2];
+            // An empty storage has room for the words, in two rows. B’s arrow ends above A’s words.
+            let row = [0.74, 0.3][read.client.index() % 2];
             let is_inside = read.parts.is_empty();
             let depth = if is_inside { storage.height * row } else { 0.0 };
             let foot = (x(read.served), storage.top + depth);

@@ -88,7 +88,13 @@ impl Drawing<'_> {
         if double.is_some_and(|double| double.clients.contains(&client.id)) {
             return Some(Speech { is_wrong: true, ..says(&["Mine!"]) });
         }
-        if self.is_mistaken(client) {
+        // These two end with the same file. Only the client that is refused knows it.
+        let has_answer = client.answered.is_some_and(|at| self.sees(at));
+        if has_answer && refused.is_some_and(|refused| Some(refused.write.sent) == client.sent) {
+            return Some(says(&["I must start over.", "Refused!"]));
+        }
+        let is_victim = run.loss().is_some_and(|loss| loss.lost.contains(&client.id));
+        if self.is_mistaken(client) && !(has_answer && is_victim) {
             let knows =
                 client.learned.is_some_and(|at| at + Duration::from_millis(50) < client.done);
             let words: &[&str] =
@@ -98,13 +104,12 @@ impl Drawing<'_> {
         let saved =
             run.saved.iter().any(|saved| saved.write.client == client.id && self.sees(saved.at));
         if saved {
-            let is_lost = run.loss().is_some_and(|loss| loss.lost.contains(&client.id));
             let stopped =
                 |client: &ClientAttempt| client.crashed.is_some() || client.gave_up.is_some();
             let is_spared = run.clients.len() == 2
                 && (run.first_late_refusal().is_some() || run.clients.iter().any(stopped));
-            return (is_lost || is_spared)
-                .then(|| Speech { is_minor: !is_lost, ..says(&["Saved!"]) });
+            return (is_victim || is_spared)
+                .then(|| Speech { is_minor: !is_victim, ..says(&["Saved!"]) });
         }
         now.is_some_and(|now| got <= now && now < client.done).then(|| says(&["Mine!"]))
     }
@@ -167,7 +172,7 @@ impl Drawing<'_> {
 
     fn say_above(&mut self, lane: Lane, speech: &Speech, end: f64, ink: Ink) {
         let height = (self.lanes.sizes.gap - 6.0).min(20.0);
-        let top = lane.top - height - 5.0;
+        let top = lane.top - height - 6.0;
         let tip = (end - 3.0).max(self.left + 12.0).min(self.right - 12.0);
         for words in &speech.words {
             let length = width(words, self.font - 1, true) + 14.0;

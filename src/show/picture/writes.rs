@@ -33,7 +33,7 @@ impl Drawing<'_> {
 
     /// The line from one storage to the next.
     fn draw_way_on(&mut self, arrival: &Arrival, above: Lane) {
-        let (x, top, bottom) = (self.x(arrival.at), above.top, self.lanes.storage.top);
+        let (x, top, bottom) = (self.x(arrival.at), above.bottom(), self.lanes.storage.top);
         self.space.take((x - 2.0, above.bottom(), x + 2.0, bottom), Weight::Line);
         if self.sees(arrival.at) {
             let pen = Pen::new(Ink::Client(arrival.write.client, Shade::Edge), 2.0);

@@ -16,6 +16,9 @@ impl CaptionWriter<'_> {
         let caption = match read.token.filter(refuses) {
             Some(token) => format!("{id} reads the file, and shows its token, {token}."),
             None if !run.is_stale(read) => return None,
+            None if run.saved.iter().any(|saved| read.served < saved.at && saved.at <= at) => {
+                format!("{id} gets its copy of the file, which was read before that save.")
+            }
             None if read.parts.is_empty() => format!("{id} reads the file. It is empty."),
             None => format!("{id} reads the file. It has {}.", lines(&read.parts)),
         };

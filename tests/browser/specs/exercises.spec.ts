@@ -108,9 +108,9 @@ test("a teacher opens a link and sees its grade, or what is wrong with it", { ta
   await expect(page.getByText("exercise=77 is not possible")).toBeVisible();
 });
 
-test("the exercises are not in the first download", async ({ page }) => {
-  const bodies: Promise<Buffer>[] = [];
-  page.on("response", (response) => bodies.push(response.body()));
+test("the exercises are not in the first download", async ({ page, request }) => {
   await open(page);
-  for (const body of await Promise.all(bodies)) expect(body.includes("Break the fence")).toBe(false);
+  const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  expect(loaded.join()).toContain(".wasm");
+  for (const url of ["./", ...loaded]) expect((await (await request.get(url)).body()).includes("Break the fence"), url).toBe(false);
 });

@@ -1,7 +1,7 @@
 // The lesson, questions, and slides.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, open, picture, says } from "../simulator";
+import { axe, complaints, holdBack, open, picture, says } from "../simulator";
 
 const next = (page: Page) => page.locator("#simulator .act:visible");
 
@@ -66,6 +66,13 @@ test("a question hides what would tell the answer, locks the run, and says right
   await page.getByRole("button", { name: "A’s data" }).click();
   await expect(page.locator(".why")).toContainText("You were right.");
   await expect(page.locator(".quiet")).toBeVisible();
+});
+
+test("while a question loads, the static run does not answer it", async ({ page }) => {
+  await holdBack(page, "**/*_bg.wasm");
+  await page.goto("./?quiz=stored", { waitUntil: "domcontentloaded" });
+  await expect(says(page)).toContainText("Loading");
+  await expect(page.locator(":is(.still, .log, #why):visible")).toHaveCount(0);
 });
 
 test("keys turn slides from moment to moment, on to the next run, and back", async ({ page }) => {

@@ -38,6 +38,15 @@ test("after a visit, any run opens without a network", async ({ page, host }) =>
   expect(heard).toEqual([]);
 });
 
+test("without a network, a page that was never opened says so", async ({ page, host }) => {
+  await page.goto("./");
+  await waitUntilStored(page);
+  host.isOff = true;
+  await page.goto("incidents.html");
+  await page.getByRole("link", { name: "Open the simulator" }).click();
+  await expect(says(page)).toHaveText("B’s data is lost.");
+});
+
 test("the next visit gets a new release, with a program of its own", async ({ page, host }) => {
   await page.goto("./");
   await waitUntilStored(page);

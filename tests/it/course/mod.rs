@@ -66,7 +66,8 @@ fn a_solution_that_changes_something_locked_fails_and_is_told_what() {
 #[test]
 fn other_valid_solutions_count_however_their_link_is_written() {
     for link in [
-        "exercise=1&pause=20",
+        "exercise=1&pause=8",
+        "exercise=4&work=40&pause=12&lease=19",
         "exercise=2&scenario=check-pause&check=on&obey=on",
         "exercise=3&service=redis&scenario=delay",
         "exercise=3&service=redis&scenario=clock-jump",
