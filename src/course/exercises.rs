@@ -3,9 +3,9 @@
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
 use crate::explore::search::SearchedFault::{
-    Back, Crash, Delay, Failover, Jump, Lose, Partition, Pause, Restart, Split,
+    Back, Crash, Delay, Failover, Hang, Jump, Lose, Outage, Partition, Pause, Restart, Split, Stop,
 };
-use crate::explore::search::Violation::{LeaseOverlap, LostUpdate};
+use crate::explore::search::Violation::{Duplicate, LeaseOverlap, LostUpdate, Stepdown, Stuck};
 use crate::explore::search::{Bounds, Kinds, SearchedFault, Violation};
 use crate::link::schema::{LEASE, MARK, STORAGE};
 
@@ -150,5 +150,41 @@ pub static EXERCISES: &[Exercise] = &[
             "The counter is kept with the lock. Let the lock service fail as soon as A has the lock.",
         ],
         lesson: "Fencing needs tokens that never repeat. A counter that can forget does not give such tokens.",
+    },
+    Exercise {
+        title: "Send it twice",
+        task: "A job sends one e-mail a minute. Its client keeps the lock for at least 10\u{a0}s. With one freeze, get an e-mail sent twice.",
+        start: "service=redis&workload=cron&lease=30&hold=10&scenario=custom&faults=pause:A:work~0.25:8",
+        keys: &[],
+        goal: Break(bounds(Duplicate, 1, &[Pause])),
+        hints: &[
+            "B tries only once, at 0.25\u{a0}s. What if it tried later?",
+            "Freeze B at 0\u{a0}s, until A has released the lock.",
+        ],
+        lesson: "A lock does not remember that a job is done. An idempotency key at the receiver does.",
+    },
+    Exercise {
+        title: "Stop everybody",
+        task: "The lock has a lease of 5\u{a0}s, and a watchdog renews it. With one fault, make a client wait for ever.",
+        start: "service=redis&renew=on&scenario=custom&faults=crash:A:work~0.25",
+        keys: &[],
+        goal: Break(bounds(Stuck, 1, &[Pause, Crash, Hang, Stop])),
+        hints: &[
+            "A crash or a freeze stops the watchdog too. Then the lease ends.",
+            "Let A hang, and never recover.",
+        ],
+        lesson: "A renewal shows that a process lives, not that its work goes on. Give the work a time limit.",
+    },
+    Exercise {
+        title: "Unseat a healthy leader",
+        task: "A leads, and renews every 10\u{a0}s. It gives up if a renewal fails for 4\u{a0}s. Make it give up, with one outage of etcd.",
+        start: "workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:6",
+        keys: &[],
+        goal: Break(bounds(Stepdown, 1, &[Outage])),
+        hints: &[
+            "A does not notice an outage between two renewals.",
+            "Let the outage begin just before 10\u{a0}s.",
+        ],
+        lesson: "The deadline decides which outage a leader survives. It must end before the lease does, so more patience needs a longer lease.",
     },
 ];

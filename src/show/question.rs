@@ -1,10 +1,10 @@
 //! A question to the reader. The picture stops there and hides the answer.
 
-use super::phrases::{about, carried, owners};
+use super::phrases::{about, carried, owners, times};
 use super::run::{Arrival, Run};
 use super::story::{Message, Moment};
 use crate::link::{Quiz, Subject};
-use crate::sim::{ClientId, Duration, Ended, Time};
+use crate::sim::{ClientId, Duration, Ended, Time, Workload};
 
 /// A question about a run.
 #[derive(Clone, PartialEq, Debug)]
@@ -32,6 +32,12 @@ pub enum Answer {
     Both,
     /// Nobody, or no data at all.
     Nobody,
+    /// An e-mail arrives once.
+    Once,
+    /// It arrives more than once.
+    Repeatedly,
+    /// It does not arrive.
+    Never,
 }
 
 /// What a picture leaves open.
@@ -49,6 +55,9 @@ impl Answer {
         match (self, subject) {
             (Answer::Client(client), _) => client.to_string(),
             (Answer::Both, _) => "both".into(),
+            (Answer::Once, _) => "once".into(),
+            (Answer::Repeatedly, _) => "repeatedly".into(),
+            (Answer::Never, _) => "never".into(),
             (Answer::Nobody, Subject::Stored) => "empty".into(),
             (Answer::Nobody, Subject::Holder) => "nobody".into(),
         }
@@ -60,6 +69,9 @@ impl Answer {
             (Answer::Client(client), Subject::Stored) => format!("{client}’s data"),
             (Answer::Client(client), Subject::Holder) => client.to_string(),
             (Answer::Both, _) => "Both".into(),
+            (Answer::Once, _) => "Once".into(),
+            (Answer::Repeatedly, _) => "More than once".into(),
+            (Answer::Never, _) => "Never".into(),
             (Answer::Nobody, Subject::Stored) => "Nothing".into(),
             (Answer::Nobody, Subject::Holder) => "Nobody".into(),
         }
@@ -71,7 +83,11 @@ impl Question {
     pub fn new(run: &Run, quiz: Quiz) -> Question {
         let at = quiz.at.map(|at| (Time::ZERO + at).min(run.end));
         match quiz.subject {
-            Subject::Stored => Question::stored(run, at),
+            Subject::Stored => match run.workload() {
+                Workload::Update => Question::stored(run, at),
+                Workload::Cron => Question::sent(run, at),
+                Workload::Leader => Question::last_writer(run, at),
+            },
             Subject::Holder => Question::holder(run, at),
         }
     }
@@ -128,6 +144,57 @@ impl Question {
             moment,
             shown: run.clone(),
         }
+    }
+
+    /// Asks how often the e-mail of a job arrives: of the one that is due at the moment, or else of
+    /// the first that goes wrong.
+    fn sent(run: &Run, at: Option<Time>) -> Question {
+        let job = match at {
+            Some(at) => run.jobs.iter().rfind(|job| job.due <= at),
+            None => run.jobs.iter().find(|job| job.sent > 1 || job.is_missed),
+        };
+        let Some(job) = job.or(run.jobs.first()) else {
+            return Question::stored(run, at);
+        };
+        let begun = run.tries().filter(|it| it.period == Some(job.period)).filter_map(|it| it.got);
+        let now = at.or(begun.min()).unwrap_or(job.due);
+        let (right, why) = match job.sent {
+            0 => (
+                Answer::Never,
+                format!("No e-mail of job {} was accepted in this run.", job.period),
+            ),
+            1 => (Answer::Once, "The receiver took only one client’s e-mail.".into()),
+            many => (
+                Answer::Repeatedly,
+                format!("The lock was free again, so the job ran {}.", times(many)),
+            ),
+        };
+        let says = format!("How often will the e-mail of job {} arrive?", job.period);
+        let (subject, answers) =
+            (Subject::Stored, vec![Answer::Never, Answer::Once, Answer::Repeatedly]);
+        let moment = moment(&says, now, Gap { subject, from: now });
+        Question { subject, answers, right, why, moment, shown: run.clone() }
+    }
+
+    /// Asks which leader writes last. If no moment is given, it asks when the trouble begins.
+    fn last_writer(run: &Run, at: Option<Time>) -> Question {
+        let spans = run.service_faults.iter().map(|fault| &fault.span).chain(&run.idle);
+        let now = at.or(spans.map(|span| span.from).min()).unwrap_or_default();
+        let (right, why) = match run.saved.last() {
+            Some(last) => (
+                Answer::Client(last.write.client),
+                format!(
+                    "{} saved last, at {}.",
+                    last.write.client,
+                    about(last.at.since(Time::ZERO))
+                ),
+            ),
+            None => (Answer::Nobody, why_stored(run)),
+        };
+        let answers = run.setup().clients().map(Answer::Client).chain([Answer::Nobody]).collect();
+        let subject = Subject::Stored;
+        let moment = moment("Whose data is saved last?", now, Gap { subject, from: now });
+        Question { subject, answers, right, why, moment, shown: run.clone() }
     }
 
     /// Asks who has the lock. Some client may still believe in a lock that it has lost.
@@ -259,6 +326,20 @@ mod tests {
         assert_eq!(asked("quiz=stored"), (4, "A’s data".into(), true));
         assert_eq!(asked("storage=fencing&quiz=stored"), (4, "B’s data".into(), true));
         assert_eq!(asked("pause=3&quiz=stored"), (4, "Both".into(), false));
+    }
+
+    #[test]
+    fn a_job_is_asked_about_its_e_mail_and_a_leader_about_who_writes_last() {
+        for (link, right) in [
+            ("cron&scenario=late", Answer::Repeatedly),
+            ("cron&scenario=late&storage=idempotent", Answer::Once),
+            ("cron&scenario=crash", Answer::Never),
+            ("leader&scenario=crash", Answer::Client(ClientId::B)),
+            ("leader&scenario=outage&lease=30", Answer::Client(ClientId::A)),
+        ] {
+            let question = asked(&format!("quiz=stored&workload={link}"));
+            assert!(question.right == right && question.answers.contains(&right), "{link}");
+        }
     }
 
     #[test]

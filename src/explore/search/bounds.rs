@@ -1,49 +1,9 @@
 //! What a search looks for, and how far it goes.
 
-use super::scope::Scope;
+use super::{Scope, Violation};
 use crate::link::{Details, Inquiry};
 use crate::sim::choice::choices;
-use crate::sim::{ClockSetting, Failover, FaultKind, LeaseClock, Outcome, Route, Setup};
-
-choices! {
-    /// What can go wrong in a run.
-    Violation {
-        /// Two clients believe at once that they hold the lock.
-        BeliefOverlap = "overlap",
-        /// Two clients may rely on the lock at once.
-        LeaseOverlap = "double",
-        /// The storage accepts a late write.
-        Late = "late",
-        /// A late write replaces the value of a later holder.
-        Overwritten = "overwritten",
-        /// An accepted write is based on an older value than the stored one.
-        LostUpdate = "lost-update",
-    }
-}
-
-impl Violation {
-    /// Whether it happened in a run.
-    pub fn is_in(self, outcome: &Outcome) -> bool {
-        match self {
-            Violation::BeliefOverlap => !outcome.belief_overlap.is_zero(),
-            Violation::LeaseOverlap => !outcome.lease_overlap.is_zero(),
-            Violation::Late => outcome.late_accepted > 0,
-            Violation::Overwritten => outcome.overwritten > 0,
-            Violation::LostUpdate => outcome.lost_updates > 0,
-        }
-    }
-
-    /// What is looked for, as in "a run in which …".
-    pub fn in_words(self) -> &'static str {
-        match self {
-            Violation::BeliefOverlap => "two clients think at once that they have the lock",
-            Violation::LeaseOverlap => "two clients may rely on the lock at once",
-            Violation::Late => "a late write is accepted",
-            Violation::Overwritten => "a late write replaces newer data",
-            Violation::LostUpdate => "data is lost",
-        }
-    }
-}
+use crate::sim::{ClockSetting, Failover, FaultKind, LeaseClock, Route, Setup};
 
 choices! {
     /// The kinds of faults that a search can add.
@@ -56,7 +16,7 @@ choices! {
         Delay = "delay",
         /// A client and the lock service, or one of its servers, cannot talk.
         Partition = "cut",
-        /// The clock of a lock server is set forward.
+        /// The clock of a lock server is set forward, or of a client if leases go by that.
         Jump = "jump",
         /// A lock server dies and comes back without its memory.
         Restart = "restart",
@@ -68,6 +28,14 @@ choices! {
         Back = "back",
         /// The lock service fails over, and a client still talks to the old server.
         Split = "split",
+        /// The lock service answers nobody for a while.
+        Outage = "outage",
+        /// A client's work hangs, and its library goes on.
+        Hang = "hang",
+        /// A client is shut down in good order.
+        Stop = "stop",
+        /// The lock is taken from a client.
+        Revoke = "revoke",
     }
 }
 
@@ -83,6 +51,10 @@ impl SearchedFault {
             FaultKind::Jump { .. } => SearchedFault::Jump,
             FaultKind::SetClock { .. } => SearchedFault::Back,
             FaultKind::ServerCrash { .. } => SearchedFault::Restart,
+            FaultKind::Outage { .. } => SearchedFault::Outage,
+            FaultKind::Hang { .. } => SearchedFault::Hang,
+            FaultKind::Stop { .. } => SearchedFault::Stop,
+            FaultKind::Revoke { .. } => SearchedFault::Revoke,
             FaultKind::Failover => SearchedFault::Failover,
             FaultKind::Split { .. } => SearchedFault::Split,
         }
@@ -95,12 +67,16 @@ impl SearchedFault {
             SearchedFault::Crash => "a crash of a client",
             SearchedFault::Delay => "a late write",
             SearchedFault::Partition => "a lost connection to the lock service",
-            SearchedFault::Jump => "a jump of a lock server’s clock",
+            SearchedFault::Jump => "a jump of a clock that ends leases",
             SearchedFault::Restart => "a lock server that forgets everything",
             SearchedFault::Failover => "a failover of the lock service",
             SearchedFault::Lose => "a lost message",
             SearchedFault::Back => "a client’s clock that is set back",
             SearchedFault::Split => "an old server that lives on",
+            SearchedFault::Outage => "an outage of the lock service",
+            SearchedFault::Hang => "work that hangs",
+            SearchedFault::Stop => "a shutdown of a client",
+            SearchedFault::Revoke => "a lock that is taken away",
         }
     }
 }
@@ -116,7 +92,7 @@ impl Kinds {
     /// All of them.
     pub const ALL: Kinds = Kinds(u16::MAX >> (u16::BITS as usize - SearchedFault::ALL.len()));
     /// The kinds that are tried by default. Lost messages are not, because there are so many of
-    /// them, and the last two kinds are rare.
+    /// them, and the later kinds seldom lose data.
     pub(crate) const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
     /// None of them.
     pub const NONE: Kinds = Kinds(0);
@@ -208,13 +184,29 @@ pub struct Bounds {
 
 impl Default for Bounds {
     fn default() -> Bounds {
-        Bounds { violation: Violation::LostUpdate, max_faults: 1, kinds: Kinds::USUAL }
+        Bounds::usual(Violation::LostUpdate)
     }
 }
 
 impl Bounds {
     /// How many faults can be added at the most.
     pub const MOST: u8 = 4;
+
+    /// The same for another violation. Kinds of faults that were not chosen by hand follow it.
+    #[must_use]
+    pub fn looking_for(self, violation: Violation) -> Bounds {
+        let is_usual = self.kinds == self.violation.usual_kinds();
+        Bounds {
+            violation,
+            kinds: if is_usual { violation.usual_kinds() } else { self.kinds },
+            ..self
+        }
+    }
+
+    /// One fault of the usual kinds.
+    pub fn usual(violation: Violation) -> Bounds {
+        Bounds { violation, max_faults: 1, kinds: violation.usual_kinds() }
+    }
 
     /// Reads what [`Bounds::print`] writes: `overwritten:2:pause.delay`. What is missing at the end
     /// is as by default.
@@ -226,7 +218,7 @@ impl Bounds {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
         if let Some(word) = parts.next() {
-            bounds.violation = Bounds::read_violation(word)?;
+            bounds = Bounds::usual(Bounds::read_violation(word)?);
         }
         if let Some(number) = parts.next() {
             bounds.max_faults = Bounds::read_max_faults(number)?;
@@ -269,7 +261,7 @@ impl Bounds {
     /// Writes the bounds for a link.
     pub fn print(&self) -> String {
         let mut text = format!("{}:{}", self.violation.word(), self.max_faults);
-        if self.kinds != Kinds::USUAL {
+        if self.kinds != self.violation.usual_kinds() {
             let kinds: Vec<&str> = self.kinds.iter().map(SearchedFault::word).collect();
             let kinds = if kinds.is_empty() { NO_KIND.into() } else { kinds.join(".") };
             text = format!("{text}:{kinds}");
@@ -305,8 +297,13 @@ fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
         | SearchedFault::Crash
         | SearchedFault::Delay
         | SearchedFault::Partition
-        | SearchedFault::Lose => true,
+        | SearchedFault::Lose
+        | SearchedFault::Outage
+        | SearchedFault::Hang
+        | SearchedFault::Stop
+        | SearchedFault::Revoke => true,
         SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
+        SearchedFault::Back if setup.params().goes_by_client_clocks() => true,
         // Most clients never look at their clock.
         SearchedFault::Back => {
             let looks = setup.clients().map(|client| setup.job(client));

@@ -19,7 +19,8 @@
 //! - The token is the revision that created the client's key. It is fixed when the client joins
 //!   the queue.
 //! - A new leader gives every lease its full TTL again, and an election timeout on top of it
-//!   (`lessor.Promote`): leases this short have no checkpoints.
+//!   (`lessor.Promote`): checkpoints of leases are off by default. So no lease ends during an
+//!   outage in which the cluster has no leader.
 //! - A client that renews automatically treats its lease as lost one full TTL after the last
 //!   answer. It checks that once a second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
 //!   has a monotonic reading, so a wall clock that is set changes nothing.
@@ -30,8 +31,8 @@
 //! Raft takes to commit, and other traffic, so tokens are consecutive.
 
 use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, ServiceOption, SessionRules,
-    Since,
+    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+    SessionRules, Since,
 };
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
@@ -50,6 +51,9 @@ pub fn profile(params: &Params) -> Profile {
             election_bonus: ELECTION_TIMEOUT,
             any_message_renews: false,
             lock_delay: Duration::ZERO,
+            delay_retry: Duration::ZERO,
+            grace: Duration::ZERO,
+            holder_watches: false,
             token_comes_with_grant: false,
             watch_outlives_session: true,
             rechecks: params.recheck,
@@ -64,7 +68,11 @@ pub fn profile(params: &Params) -> Profile {
         has_tokens: true,
         has_values: false,
         can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: true,
+        library_releases: true,
+        can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
         handover: SCAN,

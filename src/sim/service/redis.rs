@@ -15,6 +15,7 @@
 //!   clients that still reach it, until it hears of the new one. Then it forgets them
 //!   (documentation of Sentinel; `min-replicas-to-write` bounds that time).
 //! - A client takes the end of its lease from its wall clock, as node-redlock does (`Date.now`).
+//! - Without `PX`, the key never expires. That is the default of redis-py's `Lock`.
 //! - A server that restarts without having kept its keys on disk has lost them.
 //!
 //! Four variants found in real code, some of them bugs, are options: a token from a counter,
@@ -25,7 +26,9 @@
 //!
 //! Left out: servers that keep their keys on disk.
 
-use super::profile::{Failover, KeyRules, LeaseClock, Profile, Protocol, ServiceOption};
+use super::profile::{
+    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
+};
 use crate::sim::choice::{Scenario, TokenSource};
 use crate::sim::setup::Params;
 use crate::sim::time::Duration;
@@ -42,15 +45,24 @@ pub fn profile(params: &Params) -> Profile {
             release: params.release,
             extend: params.extend,
             lag: Some(lag(params)),
+            client_time: false,
+            hold: Duration::ZERO,
         }),
         servers: 1,
-        granted_lease: Duration::from_millis(params.lease.as_millis()),
+        granted_lease: params
+            .lease
+            .finite()
+            .map_or(Duration::FOREVER, |it| Duration::from_millis(it.as_millis())),
         lease_clock: LeaseClock::Wall,
         client_clock: LeaseClock::Wall,
         has_tokens: counts,
         has_values: true,
         can_check_tokens: false,
+        has_transactions: false,
+        interval: RenewalInterval::Fraction(1, 3),
         library_renews: false,
+        library_releases: true,
+        can_omit_expiry: true,
         failover: Failover::Promotion,
         forgets: true,
         handover: params.retry,
@@ -69,7 +81,7 @@ pub fn profile(params: &Params) -> Profile {
 
 /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its lock,
 /// and there the replica is far enough behind not to know of it.
-fn lag(params: &Params) -> Duration {
+pub(super) fn lag(params: &Params) -> Duration {
     match params.scenario {
         Scenario::Failover => {
             params.lag.max(params.latency + params.jitter + Duration::from_millis(1))
@@ -82,6 +94,11 @@ fn lag(params: &Params) -> Duration {
         | Scenario::Crash
         | Scenario::Partition
         | Scenario::ClockJump
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late
         | Scenario::Custom => params.lag,
     }
 }

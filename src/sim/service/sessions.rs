@@ -1,5 +1,7 @@
 //! A lock service that keeps a queue of clients and watches their sessions.
 
+mod lock_delay;
+
 use super::profile::{Connection, SessionRules};
 use crate::sim::choice::ClockSetting;
 use crate::sim::clock::Clock;
@@ -9,10 +11,10 @@ use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId, Token};
 use crate::sim::time::{Duration, Time};
 
-const SERVICE: Node = Node::Server(ServerId::FIRST);
+pub(super) const SERVICE: Node = Node::Server(ServerId::FIRST);
 
 /// How long the service answers nobody when it has lost its leader.
-const ELECTION: Duration = Duration::from_secs(1);
+pub(super) const ELECTION: Duration = Duration::from_secs(1);
 
 /// A client's place in the queue, which lives as long as its session.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -23,6 +25,8 @@ struct Session {
     token: Option<Token>,
     /// When its session is over, by the clock of the service.
     deadline: Time,
+    /// When it joined the queue, by the same clock.
+    joined: Time,
     /// When the client asked for a renewal that came too late. It is refused once the session is
     /// ended.
     renewal_waits: Option<Time>,
@@ -43,6 +47,8 @@ pub struct Sessions {
     watches: Vec<(ClientId, ClientId)>,
     /// How many elections are going on.
     elections: u8,
+    /// Whether an outage keeps the service from having a leader.
+    is_down: bool,
     /// Requests that came while there was no leader.
     unheard: Vec<(ClientId, Request, Time)>,
 }
@@ -59,6 +65,7 @@ impl Sessions {
             held_back: None,
             watches: Vec::new(),
             elections: 0,
+            is_down: false,
             unheard: Vec::new(),
         }
     }
@@ -84,6 +91,7 @@ impl Sessions {
         let reply = match request {
             Request::Acquire(_) => self.acquire(client, asked, context),
             Request::Confirm(token) => Some(self.confirm(client, token, context)),
+            Request::Get | Request::Swap { .. } | Request::Close => None,
             Request::Renew(_) => self.renew(client, asked, context),
             Request::Release(_) => {
                 let had = self.remove(client, Ended::Released, context);
@@ -101,11 +109,11 @@ impl Sessions {
     /// Ends a client's session if it is over, and the delay of the lock. Without a leader nothing
     /// ends.
     pub fn check(&mut self, client: ClientId, context: &mut Context) {
-        if self.elections > 0 {
+        if !self.has_leader() {
             return;
         }
         let now = self.clock.shows(context.now);
-        if self.held_back.is_some_and(|until| until <= now) {
+        if self.end_of_delay().is_some_and(|until| until <= now) {
             self.held_back = None;
             self.hand_over(context);
         }
@@ -157,6 +165,38 @@ impl Sessions {
             return;
         }
         context.emit(SERVICE, EventKind::LeaderElected);
+        self.take_office(context);
+    }
+
+    /// An outage begins or ends. It ends like an election.
+    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
+        self.is_down = is_down;
+        self.take_office(context);
+    }
+
+    /// Kills a client's session.
+    pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
+        self.remove(client, Ended::Revoked, context);
+    }
+
+    /// Who holds the lock.
+    pub fn holding_client(&self) -> Option<ClientId> {
+        self.holder().map(|session| session.client)
+    }
+
+    /// Whether the next client that asks gets the lock.
+    pub fn is_free(&self) -> bool {
+        self.queue.is_empty() && self.held_back.is_none()
+    }
+
+    fn has_leader(&self) -> bool {
+        self.elections == 0 && !self.is_down
+    }
+
+    fn take_office(&mut self, context: &mut Context) {
+        if !self.has_leader() {
+            return;
+        }
         for index in 0..self.queue.len() {
             let client = self.queue[index].client;
             self.extend(client, self.rules.election_bonus, context);
@@ -170,7 +210,7 @@ impl Sessions {
     /// Whether a client holds the lock with this token. Without a leader nobody can tell.
     pub fn vouches_for(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
         let holds = |place: &Session| place.client == client && place.token == token;
-        (self.elections == 0).then(|| self.holder().is_some_and(holds))
+        self.has_leader().then(|| self.holder().is_some_and(holds))
     }
 
     fn holder(&self) -> Option<&Session> {
@@ -193,7 +233,16 @@ impl Sessions {
                 token
             });
             let deadline = self.deadline(context);
-            self.queue.push(Session { client, asked, token, deadline, renewal_waits: None });
+            let joined = self.clock.shows(context.now);
+            self.queue.push(Session {
+                client,
+                asked,
+                token,
+                deadline,
+                joined,
+                renewal_waits: None,
+            });
+            self.follow_first_waiter(context);
             self.schedule_check(client, deadline, context);
             if self.holder().is_some_and(|holder| holder.client == client) {
                 self.grant(context);
@@ -269,12 +318,6 @@ impl Sessions {
         context.check_lease(ServerId::FIRST, client, at);
     }
 
-    fn schedule_end_of_delay(&self, context: &mut Context) {
-        if let Some(until) = self.held_back {
-            context.check_lease(ServerId::FIRST, ClientId::A, self.clock.when(until));
-        }
-    }
-
     /// Takes a client out of the queue, and tells those that wait for that. Returns false if it was
     /// not there.
     fn remove(&mut self, client: ClientId, why: Ended, context: &mut Context) -> bool {
@@ -282,16 +325,24 @@ impl Sessions {
             return false;
         };
         let held = self.holder().is_some_and(|holder| holder.client == client);
-        self.queue.remove(index);
+        let Session { asked, .. } = self.queue.remove(index);
+        self.follow_first_waiter(context);
         if held {
             context.emit(SERVICE, EventKind::Ended { client, why });
+            if self.rules.holder_watches && why != Ended::Released {
+                context.send(
+                    SERVICE,
+                    Node::Client(client),
+                    Message::Reply { reply: Reply::Lost, asked },
+                );
+            }
             self.pass_on(why, context);
         } else {
             context.emit(SERVICE, EventKind::WaiterGone { client, why });
         }
         let before = index.checked_sub(1).and_then(|before| self.queue.get(before));
         if let Some(before) =
-            before.filter(|_| why == Ended::Expired && self.rules.watch_outlives_session)
+            before.filter(|_| why != Ended::Released && self.rules.watch_outlives_session)
         {
             self.watches.push((client, before.client));
         }
@@ -299,19 +350,6 @@ impl Sessions {
             self.notify_watchers(client, index, context);
         }
         true
-    }
-
-    /// Gives the lock to the next client, now or after the lock-delay.
-    fn pass_on(&mut self, why: Ended, context: &mut Context) {
-        let delay = self.rules.lock_delay;
-        if why == Ended::Expired && !delay.is_zero() {
-            let until = self.clock.shows(context.now) + delay;
-            self.held_back = Some(until);
-            context.emit(SERVICE, EventKind::HeldBack { until: self.clock.when(until) });
-            self.schedule_end_of_delay(context);
-        } else {
-            self.hand_over(context);
-        }
     }
 
     /// Gives the lock to the first client in the queue. If the client need not ask again, it hears

@@ -2,9 +2,9 @@
 
 use super::StepWriter;
 use crate::show::words::names::{
-    actor_name, clock, grouped, list, rounded, server_name, too_early,
+    actor_name, exact, grouped, instant, list, server_name, too_early,
 };
-use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId};
+use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId, ServiceOption};
 
 impl StepWriter<'_> {
     pub(super) fn tell_server(
@@ -17,6 +17,12 @@ impl StepWriter<'_> {
         let name = server_name(server, self.setup);
         let several = self.setup.servers() > 1;
         Some(match event.kind {
+            EventKind::Queued { client, .. }
+            | EventKind::WaiterGone { client, why: Ended::Released }
+                if !self.setup.job(client).waits =>
+            {
+                return None;
+            }
             EventKind::Queued { client, token } => match token {
                 Some(token) => {
                     format!("{client} has to wait. {service} gives it token {token} already.")
@@ -28,6 +34,13 @@ impl StepWriter<'_> {
             }
             EventKind::Granted { client, .. } if self.comes_to_nothing(index, client) => {
                 return None;
+            }
+            EventKind::Granted { client, .. }
+                if self.known(client).acquired && self.setup.params().is_timed_by_waiters() =>
+            {
+                format!(
+                    "{client}’s library takes the lock again. {client} never learns that it was gone."
+                )
             }
             EventKind::Granted { client, .. } if self.known(client).acquired => {
                 format!("{service} sets {client}’s key again, as if it had never been gone.")
@@ -59,13 +72,37 @@ impl StepWriter<'_> {
             EventKind::Ended { client, why: Ended::Released } => {
                 format!("{service} takes the lock back from {client}.")
             }
-            EventKind::Ended { client, why: Ended::Expired } => (self.words().expired)(client),
+            EventKind::Ended { client, why: Ended::Shared } => {
+                format!("The pool runs this request on the connection that has {client}’s lock.")
+            }
+            EventKind::StaysLocked { client, missed: true } => {
+                format!("The pool runs {client}’s unlock on another connection. The lock stays.")
+            }
+            EventKind::StaysLocked { client, missed: false } => format!(
+                "{client} unlocks. The lock stays: its connection has taken it more than once."
+            ),
+            EventKind::Ended { client, why: Ended::Expired | Ended::Disconnected } => {
+                (self.words().expired)(client)
+            }
+            EventKind::Ended { client, why: Ended::Revoked } => {
+                format!("Somebody takes the lock away from {client}.{}", self.unknown_to(client))
+            }
+            EventKind::OutageBegan => {
+                let length = self.until(index, |kind| kind == EventKind::OutageEnded);
+                let length = length.map(|it| format!(" for {}", exact(it))).unwrap_or_default();
+                format!("{service} answers nobody{length}, and forgets nothing.")
+            }
+            EventKind::OutageEnded => self
+                .words()
+                .election
+                .as_ref()
+                .map_or_else(|| format!("{service} answers again."), |it| it.won.into()),
             EventKind::Remembered { client } => format!(
                 "The replica has not heard that {client}’s lock has ended, so {client} has it again."
             ),
             EventKind::HeldBack { until } => format!(
-                "{service} gives the lock to nobody until {} s, because its holder has failed.",
-                clock(until)
+                "{service} gives the lock to nobody until {}, because its holder has failed.",
+                instant(until)
             ),
             EventKind::WaiterGone { client, why: Ended::Released } => {
                 format!("{client} leaves the queue.")
@@ -100,7 +137,11 @@ impl StepWriter<'_> {
                 let servers = list(&servers);
                 match why {
                     Ended::Forgotten => format!("So {client}’s key there is gone."),
-                    Ended::Deleted { .. } | Ended::Released => {
+                    Ended::Deleted { .. }
+                    | Ended::Released
+                    | Ended::Revoked
+                    | Ended::Disconnected
+                    | Ended::Shared => {
                         format!("{servers} {delete} {client}’s key.")
                     }
                     Ended::Expired => {
@@ -108,25 +149,33 @@ impl StepWriter<'_> {
                     }
                 }
             }
+            EventKind::Jumped { by } if self.setup.params().goes_by_client_clocks() => format!(
+                "The database’s clock jumps ahead by {}. The lock does not go by it.",
+                exact(by)
+            ),
+            EventKind::Slewed { by, .. } if !self.is_timed_by_server() => format!(
+                "The server’s clock slowly gains {}. The lock does not go by it.",
+                exact(by)
+            ),
             EventKind::Jumped { by } => {
-                let what = format!("The clock of {name} jumps ahead by {} s.", rounded(by));
+                let what = format!("The clock of {name} jumps ahead by {}.", exact(by));
                 let why_not =
                     self.words().clock_jump.map(|why| [" Nothing happens. ", why].concat());
                 what + &why_not.unwrap_or_default()
             }
             EventKind::Slewed { by, rate } => format!(
-                "The clock of {name} is set ahead by {} s, little by little: it runs {} ppm too fast. A \
-                 lease of {} s ends up to {} early.",
-                rounded(by),
+                "The clock of {name} is set ahead by {}, little by little: it runs {} ppm too fast. A \
+                 lease of {} ends up to {} early.",
+                exact(by),
                 grouped(rate.get().into()),
-                rounded(self.setup.granted_lease()),
-                too_early(self.setup.granted_lease(), rate, by)
+                exact(self.setup.params().finite_lease()),
+                too_early(self.setup.params().finite_lease(), rate, by)
             ),
             EventKind::LeaderLost => self.words().election.as_ref()?.lost.into(),
             EventKind::LeaderElected => self.words().election.as_ref()?.won.into(),
             EventKind::Promoted { behind } => self.tell_promotion(index, behind),
             EventKind::LivesOn { client, length } => {
-                let length = length.map(|length| format!(" for {} s", rounded(length)));
+                let length = length.map(|length| format!(" for {}", exact(length)));
                 let length = length.unwrap_or_default();
                 format!("The old server lives on{length}, and {client} still talks to it.")
             }
@@ -135,12 +184,17 @@ impl StepWriter<'_> {
             }
             EventKind::ServerDown { .. } => {
                 let down = self.until(index, |kind| kind == EventKind::ServerUp);
-                let down = down.map(|down| format!(" for {} s", rounded(down))).unwrap_or_default();
+                let down = down.map(|down| format!(" for {}", exact(down))).unwrap_or_default();
                 format!("{name} is down{down}, and forgets everything.")
             }
             EventKind::ServerUp => format!("{name} is back."),
             _ => return None,
         })
+    }
+
+    fn is_timed_by_server(&self) -> bool {
+        let params = self.setup.params();
+        params.has_lease() && !params.goes_by_client_clocks() && !params.is_timed_by_waiters()
     }
 
     /// A replica takes over, and whether it knows of the lock.
@@ -155,9 +209,14 @@ impl StepWriter<'_> {
         let knows =
             knows.map(|client| format!(" It knows of {client}’s lock.")).unwrap_or_default();
         let remark = self.words().promotion.map(|remark| [" ", remark].concat());
+        let lag = self
+            .setup
+            .params()
+            .has_option(ServiceOption::Lag)
+            .then(|| format!(", and is {} behind", exact(behind)));
         format!(
-            "The {service} server fails. Its replica takes over, and is {} s behind.{knows}{}",
-            rounded(behind),
+            "The {service} server fails. Its replica takes over{}.{knows}{}",
+            lag.unwrap_or_default(),
             remark.unwrap_or_default()
         )
     }
