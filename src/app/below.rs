@@ -8,9 +8,9 @@ use web_sys::{Element, HtmlElement, MouseEvent};
 use super::browser;
 use super::lazy::{Chunk, load, show};
 use super::live::Live;
+use super::own_lock::OwnLock;
 use super::page::{Change, Page};
-use super::sentence::OwnLock;
-use crate::link::{Query, ThemeChoice, View};
+use crate::link::{Inquiry, Query, ThemeChoice, View};
 use crate::sim::Params;
 
 /// The places that parts of the program take over, by their ids.
@@ -111,7 +111,11 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
     });
     // A link can ask something.
     if chunk == Chunk::Answers && page.query.get_untracked().view.ask.is_some() {
-        place.scroll_into_view();
+        // The limits make sense only below the settings that they are about.
+        let asks_limits =
+            page.query.get_untracked().view.ask.is_some_and(|it| it.inquiry == Inquiry::Lease);
+        let section = place.parent_element().filter(|_| asks_limits);
+        section.unwrap_or(place.into()).scroll_into_view();
     }
 }
 

@@ -21,6 +21,7 @@ mod lesson;
 mod live;
 mod moments;
 mod options;
+mod own_lock;
 mod page;
 mod panels;
 mod player;
@@ -160,7 +161,7 @@ fn Notices(page: Page) -> impl IntoView {
         }
     };
     let notices = move || page.notices.get().into_iter().enumerate().map(notice).collect_view();
-    view! { <div aria-live="polite">{notices}</div> }
+    view! { <div aria-live="polite">{notices}</div> <own_lock::Refusal page /> }
 }
 
 /// The simulator with its usual run, as HTML for the page before its program runs.
@@ -176,7 +177,7 @@ pub(crate) fn first_screen() -> String {
 pub(crate) fn below_first_screen() -> [(&'static str, String); 4] {
     let page = Page::new("", Place::Page);
     [
-        ("own-lock", view! { <sentence::OwnLock page /> }.to_html()),
+        ("own-lock", view! { <own_lock::OwnLock page /> }.to_html()),
         ("answers", view! { <answers::Answers page /> }.to_html()),
         ("choose", view! { <choose::Choose page /> }.to_html()),
         ("table", view! { <service_table::ServiceTable page /> }.to_html()),

@@ -11,7 +11,7 @@ use crate::show::scenarios::Entry;
 use crate::show::words::{
     policy_name, receiver_name, service_name, why_unavailable, workload_name,
 };
-use crate::sim::{ClientId, Job, Params, Policy, ServiceKind, Workload};
+use crate::sim::{Params, Policy, ServiceKind, Workload};
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
 /// readers change more.
@@ -98,38 +98,6 @@ fn Whole(page: Page) -> impl IntoView {
     }
 }
 
-/// What readers know about their own lock. These are the settings of the run above.
-#[component]
-pub fn OwnLock(page: Page) -> impl IntoView {
-    let is_pause_work = Memo::new(move |_| page.query.get().params.is_pause_work());
-    let label = "Length of my job, in seconds";
-    let renewal = move || match page.query.get().setup().job(ClientId::A) {
-        Job { renew: false, .. } => "I do not renew it.",
-        Job { blocks_on_write: true, .. } => "I renew it until I write.",
-        Job { .. } if page.query.get().params.interval.is_some() => "I renew it.",
-        Job { .. } => "I renew it after each third.",
-    };
-    view! {
-        <p class="tale">
-            "I use " <Choice page key=&schema::SERVICE label="My service" words=services /> " with a lease of "
-            <span class="w"><Length page key=&schema::LEASE label="My lease, in seconds" />"."</span>
-            " " {renewal} " My work takes "
-            <Show
-                when=move || !is_pause_work.get()
-                fallback=move || view! { <span class="w"><Length page key=&schema::PAUSE label />"."</span> }
-            >
-                <span class="w"><Length page key=&schema::WORK label />"."</span>
-                <span hidden=move || !page.query.get().params.is_pause_freeze()>
-                    " My client can freeze for "
-                    <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, in seconds" />"."</span>
-                </span>
-            </Show>
-            " My storage "
-            <span class="w">"checks " <Choice page key=&schema::STORAGE label="My storage’s check" words=checks /> "."</span>
-        </p>
-    }
-}
-
 fn services(_: &Params) -> Words {
     ServiceKind::ALL.iter().map(|it| (it.word(), service_name(*it).into(), true)).collect()
 }
@@ -179,7 +147,8 @@ fn reads(_: &Params) -> Words {
     vec![("on", "show the token too".into(), true), ("off", "show nothing".into(), true)]
 }
 
-fn checks(params: &Params) -> Words {
+/// What the storage can check.
+pub fn checks(params: &Params) -> Words {
     let check = |&policy: &Policy| {
         let is_possible = params.allows(policy) || why_unavailable(policy, params).is_none();
         let none = format!(" ({} has none)", service_name(params.service));
@@ -191,11 +160,11 @@ fn checks(params: &Params) -> Words {
 
 /// The words that one can choose from: how a link writes them, how the sentence does, and whether
 /// they are possible now.
-type Words = Vec<(&'static str, String, bool)>;
+pub type Words = Vec<(&'static str, String, bool)>;
 
 /// A word of the sentence that is chosen from a list.
 #[component]
-fn Choice(
+pub fn Choice(
     page: Page,
     key: &'static Key,
     label: &'static str,
@@ -222,7 +191,7 @@ fn Choice(
 
 /// A length in the sentence, in seconds.
 #[component]
-fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
+pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
     let printed = move || key.kind.print((key.get)(&page.query.get()));
     let unit = move || key.kind.unit((key.get)(&page.query.get()));
     let step = move |by: i32| {
@@ -285,6 +254,11 @@ impl FieldError {
             Err(why) => self.0.set(Some(format!("{}: {why} It stays at {}.", key.name, now()))),
         }
         input.set_value(&now());
+    }
+
+    /// Explains an entry that changed nothing.
+    pub fn show(self, message: String) {
+        self.0.set(Some(message));
     }
 
     /// The message, to stand right after the field.

@@ -16,7 +16,7 @@ use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
     Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
 };
-use lock_simulator::link::Query;
+use lock_simulator::link::{Query, library};
 use lock_simulator::show::{Scene, Theme, export, file, phrases, words};
 use serde_json::json;
 
@@ -147,6 +147,9 @@ fn parse_link(link: &str) -> Result<Query, String> {
         Some(_) | None => link,
     };
     let (query, notices) = Query::parse(text);
+    if let Some(rule) = library::refusal(query.setup().params()) {
+        eprintln!("notice: {rule}");
+    }
     let mistakes: Vec<String> = notices.iter().map(|notice| notice.mistake()).collect();
     if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
@@ -176,7 +179,7 @@ fn plain(text: &str) -> String {
 }
 
 fn limits(query: &Query, format: Format) -> String {
-    let report = Report::of(&query.setup());
+    let report = Report::with_library(&query.setup(), query.library());
     let link = |params| Query::from(params).print();
     match format {
         Format::Text => {
@@ -192,6 +195,8 @@ fn limits(query: &Query, format: Format) -> String {
                     );
                 }
             }
+            text.extend(report.offer().map(|offer| format!("\n{}.\n", offer.says())));
+            text.extend(report.code().map(|code| format!("\n{code}\n")));
             plain(&format!("{text}\n{ASSUMPTIONS}"))
         }
         Format::Json => {
@@ -206,6 +211,7 @@ fn limits(query: &Query, format: Format) -> String {
                 "outage": limit(report.own.outage),
                 "takeover": limit(report.own.takeover),
                 "lease": limit(report.lease),
+                "settings": report.code(),
                 "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
             });
             format!("{json:#}")

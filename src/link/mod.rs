@@ -6,6 +6,7 @@
 mod ask;
 mod controls;
 pub mod faults;
+pub mod library;
 mod notice;
 mod other;
 mod quiz;
@@ -23,6 +24,7 @@ pub use value::{Kind, Value};
 
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Params, Policy, Setup};
+use library::Library;
 use reader::Reader;
 
 /// The longest query that is read, in bytes.
@@ -72,6 +74,8 @@ pub struct View {
     pub exercise: u8,
     /// Whether the answer to that exercise is that it cannot be done.
     pub impossible: bool,
+    /// The library whose defaults the link begins with, and in whose words settings are shown.
+    pub library: Option<&'static Library>,
 }
 
 impl View {
@@ -104,6 +108,7 @@ impl Default for Query {
             present: false,
             exercise: 0,
             impossible: false,
+            library: None,
         };
         Query { params: Params::default(), view }
     }
@@ -124,7 +129,12 @@ impl Query {
         if text.len() > LONGEST {
             return (Query::default(), vec![Notice::TooLong]);
         }
-        let mut reader = Reader::new(Query::default());
+        // Other keys override the defaults of a library, wherever they stand.
+        let library = form_urlencoded::parse(text.as_bytes())
+            .filter(|(name, _)| name == schema::LIBRARY.name)
+            .last();
+        let mut reader =
+            Reader::new(defaults(library.and_then(|(_, word)| Library::from_word(&word))));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
             match KEYS.iter().find(|key| key.name == name) {
@@ -182,10 +192,18 @@ impl Query {
         Setup::new(params).unwrap_or_default()
     }
 
+    /// The library of the link, as long as the run has that library's service.
+    pub fn library(&self) -> Option<&'static Library> {
+        self.view.library.filter(|library| library.params().service == self.params.service)
+    }
+
     /// The same query, with the settings that its runs really use.
     pub fn settled(&self) -> Query {
         let compare = self.other().map(|other| other.params);
-        Query { params: *self.setup().params(), view: View { compare, ..self.view } }
+        Query {
+            params: *self.setup().params(),
+            view: View { compare, library: self.library(), ..self.view },
+        }
     }
 
     /// The text of the shortest query that stands for the same, without a question mark. No
@@ -207,11 +225,13 @@ impl Query {
     /// difference.
     fn write(&self, print: fn(&Kind, Value) -> String, lean: bool) -> String {
         let settled = self.settled();
+        let defaults = defaults(settled.view.library);
         let runs = [Some(settled.params), settled.view.compare];
         let matters = |key: &Key| runs.iter().flatten().any(|params| (key.matters)(params));
         let given = KEYS.iter().filter(|key| !lean || matters(key)).filter_map(|key| {
             let value = (key.get)(&settled);
-            (value != key.default()).then(|| [key.name, "=", &print(&key.kind, value)].concat())
+            (value != (key.get)(&defaults))
+                .then(|| [key.name, "=", &print(&key.kind, value)].concat())
         });
         let other = self.other().map(|other| {
             let differences = settled.differences(&other).map(|key| {
@@ -222,6 +242,11 @@ impl Query {
         });
         given.chain(other).collect::<Vec<String>>().join("&")
     }
+}
+
+/// What the keys that a link leaves out stand for.
+fn defaults(library: Option<&Library>) -> Query {
+    library.map(Library::params).unwrap_or_default().into()
 }
 
 #[cfg(test)]

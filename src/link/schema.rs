@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use super::library::{self, Library};
 use super::value::{Kind, Value};
 use super::{Query, ThemeChoice};
 use crate::sim::{
@@ -48,7 +49,18 @@ impl Key {
 
     /// Whether it changes the run itself, and not only how the run is shown.
     pub fn is_of_run(&self) -> bool {
-        let view = [&T, &EMBED, &THEME, &CONTROLS, &QUIZ, &ASK, &PRESENT, &EXERCISE, &IMPOSSIBLE];
+        let view = [
+            &T,
+            &EMBED,
+            &THEME,
+            &CONTROLS,
+            &QUIZ,
+            &ASK,
+            &PRESENT,
+            &EXERCISE,
+            &IMPOSSIBLE,
+            &LIBRARY,
+        ];
         !view.iter().any(|key| key.name == self.name)
     }
 
@@ -104,6 +116,9 @@ macro_rules! keys {
 keys! {
     EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise.",
         always, view.exercise, number, small_number;
+    LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. It sets the service, the workload and its own defaults. Other keys override these.",
+        always, view.library, |it: Option<&Library>| Value::Word(it.map_or(library::NONE, |it| it.word)),
+        |value: Value| value.word().map(Library::from_word);
     SERVICE "service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
     WORKLOAD "workload": Kind::Choice(Workload::WORDS),

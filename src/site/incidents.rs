@@ -3,11 +3,6 @@
 //! Durations come from the reports. If a report gives none, the story says where the number comes
 //! from. How a run ended is never written here: the model says it.
 
-use askama::Template;
-
-use crate::link::Query;
-use crate::show::{Run, Verdict, verdict};
-
 /// Where something was reported.
 pub struct Reference {
     /// What it is called on the page.
@@ -284,12 +279,3 @@ pub static INCIDENTS: &[Incident] = &[
         remedied: "scenario=custom&renew=on&work=20&clients=3&faults=pause:B:5:16",
     },
 ];
-
-/// All of them, as a page.
-#[derive(Template)]
-#[template(path = "incidents.html")]
-pub struct Incidents;
-
-fn verdict_of(query: &str) -> Verdict {
-    verdict(&Run::of(Query::parse(query).0.setup()))
-}

@@ -13,6 +13,7 @@ mod reference;
 mod render;
 mod social;
 mod stills;
+mod symptoms;
 
 pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
@@ -22,6 +23,7 @@ pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 pub use presets::presets;
 pub use social::bitmaps;
 pub use stills::files_of_presets;
+pub use symptoms::{SYMPTOMS, Symptom};
 
 use std::path::Path;
 use std::{fs, io};
@@ -46,7 +48,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
         ("first-screen", Owner::new().with(app::first_screen)),
         ("conformance", conformance(&results)),
         ("tried", tried(&results)),
-        ("incidents", render(&incidents::Incidents)),
+        ("incidents", render(&symptoms::Symptoms)),
         ("embedding", guide()),
     ];
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))

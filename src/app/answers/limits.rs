@@ -6,17 +6,19 @@ use crate::app::background::{Background, Task};
 use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::{Change, Page};
+use crate::app::share::copy;
 use crate::explore::limits::{ASSUMPTIONS, LeaseOffer, Report, Row};
 use crate::link::Query;
+use crate::link::library::Library;
 use crate::show::phrases::seconds;
 use crate::sim::{Params, Setup};
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
-    type Input = Setup;
+    type Input = (Setup, Option<&'static Library>);
 
-    fn begin(setup: &Setup) -> Report {
-        Report::of(setup)
+    fn begin((setup, library): &Self::Input) -> Report {
+        Report::with_library(setup, *library)
     }
 
     fn advance(&mut self, _: u64) -> bool {
@@ -32,17 +34,17 @@ impl Task for Report {
 #[component]
 pub fn Limits(page: Page) -> impl IntoView {
     // The first report is made at once, for the static HTML. The task begins with the first change.
-    let initial = untrack(|| page.query.get().setup());
-    let setup = Memo::new(move |before: Option<&Option<Setup>>| {
-        Some(page.query.get().setup())
-            .filter(|now| *now != initial || before.is_some_and(Option::is_some))
+    let input = move || page.query.with(|query| (query.setup(), query.library()));
+    let initial = untrack(input);
+    let setup = Memo::new(move |before: Option<&Option<_>>| {
+        Some(input()).filter(|now| *now != initial || before.is_some_and(Option::is_some))
     });
     let work = Background::<Report>::new(setup.into(), browser::is_visible("own"));
-    let first = Report::of(&initial);
+    let first = Report::begin(&initial);
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
     let shown = RwSignal::new(None::<Query>);
     Effect::watch(move || report.track(), move |(), _, _| shown.set(None), false);
-    let is_bad = move || report.with(|report| !report.own.survives(report.freeze));
+    let is_bad = move || report.with(|report| !report.is_met_by(&report.own));
     view! {
         <div class="limits" aria-busy=move || work.is_stale.get().to_string()>
             <div role="status" id="limits-summary" tabindex="-1">
@@ -57,8 +59,23 @@ pub fn Limits(page: Page) -> impl IntoView {
                 <span class="small">"Press an answer to watch the run at that limit."</span>
                 <UseLease page report />
             </p>
+            {move || report.read().code().map(|code| view! { <Settings code /> })}
             <p class="small">{ASSUMPTIONS}</p>
         </div>
+    }
+}
+
+/// The settings that fit, to copy.
+#[component]
+fn Settings(code: String) -> impl IntoView {
+    let (says, copied) = (RwSignal::new(String::new()), code.clone());
+    view! {
+        <p>"The shortest settings that fit, without a safety margin:"</p>
+        <div class="snippet">
+            <pre class="code">{code}</pre>
+            <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy the settings"</button>
+        </div>
+        <p class="small" role="status">{says}</p>
     }
 }
 
@@ -103,7 +120,7 @@ fn UseLease(page: Page, report: Memo<Report>) -> impl IntoView {
     let offer = Memo::new(move |_| report.read().offer());
     let apply = move |_| {
         if let Some(offer) = offer.get_untracked() {
-            page.change(Change::Step, |params| offer.apply(params));
+            page.change(Change::Step, |params| *params = offer.applied(*params));
         }
         // The button is about to disappear.
         browser::focus("#limits-summary");

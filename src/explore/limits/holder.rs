@@ -45,7 +45,8 @@ impl Onset {
         self.with(Disruption::Freeze, length)
     }
 
-    fn with(self, disruption: Disruption, length: Duration) -> Params {
+    /// The run with a fault of this length.
+    pub fn with(self, disruption: Disruption, length: Duration) -> Params {
         let fault =
             Fault { start: self.start, kind: disruption.lasting(length.min(*limits::FAULT.end())) };
         if length.is_zero() { self.run } else { with_fault(self.run, fault) }

@@ -2,19 +2,23 @@
 //!
 //! All answers rest on the same assumptions, which [`ASSUMPTIONS`] tells the reader.
 
+mod advice;
 mod holder;
 mod loss;
 mod takeover;
 mod words;
 
+pub use advice::LeaseOffer;
 pub use loss::Loss;
 pub use words::{ASSUMPTIONS, Row};
 
 use crate::link::Query;
+use crate::link::library::Library;
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Protocol, Renewal, Scenario,
-    Setup, Starts, Time, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
+    Starts, Time, World, limits,
 };
+use advice::Demand;
 use holder::{Disruption, Holder};
 
 const A: ClientId = ClientId::A;
@@ -73,31 +77,53 @@ pub struct Report {
     pub is_worse_for_run: bool,
     /// If no lease fits: one that fits once the holder renews it. It is the reader's, if that does.
     pub with_renewal: Option<Duration>,
+    /// The reader's outage, if that is the scenario. The lease then has to fit it, and not a freeze.
+    pub outage: Option<Duration>,
+    /// That lease, with the settings that move with it.
+    pub advice: Option<LeaseOffer>,
+    /// The reader's library.
+    pub library: Option<&'static Library>,
 }
 
 impl Report {
-    /// The lease that fits, if it is news and does no harm to the reader's own run.
+    /// The settings that fit, if they are news and do no harm to the reader's own run.
     pub fn offer(&self) -> Option<LeaseOffer> {
-        let fitting =
-            self.lease.length.ok().filter(|it| *it != self.own.lease && !self.is_worse_for_run);
-        let turns_renewal_on = self.with_renewal.is_some();
-        self.with_renewal.or(fitting).map(|lease| LeaseOffer { lease, turns_renewal_on })
+        let renewed = self
+            .with_renewal
+            .map(|lease| LeaseOffer { turns_renewal_on: true, ..LeaseOffer::of(lease) });
+        renewed.or(self
+            .advice
+            .filter(|it| *it != LeaseOffer::of(self.own.lease) && !self.is_worse_for_run))
+    }
+
+    /// The settings that fit, in the syntax of the reader's library.
+    pub fn code(&self) -> Option<String> {
+        let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
+        Some(self.library?.code(&advice.applied(self.lease.witness)))
+    }
+
+    /// Whether these limits cover the reader's freeze, or the reader's outage.
+    pub fn is_met_by(&self, limits: &Limits) -> bool {
+        limits.survives(self.freeze)
+            && self.outage.is_none_or(|it| covers(limits.outage.length, it))
     }
 
     /// Works out all answers. The faults of the setup play no part in the limits.
     pub fn of(setup: &Setup) -> Report {
+        Report::with_library(setup, None)
+    }
+
+    /// The same, with advice that a library can follow.
+    pub fn with_library(setup: &Setup, library: Option<&'static Library>) -> Report {
         let params = setup.as_custom();
         let freeze = if !setup.params().is_pause_freeze() { Duration::ZERO } else { params.pause };
         let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
-        let shortest = shortest_lease(lock, freeze);
-        let lease = shortest.unwrap_or(*limits::LEASE.end());
-        let advised = Params { lease, ..lock };
-        let fitting = shortest.map(|_| Limits::of(advised, params.starts, freeze));
-        let witness = fitting.as_ref().map_or_else(
-            || Holder::new(advised, Disruption::Freeze).longest().1.frozen_for(freeze),
-            |it| it.1,
-        );
-        let mut own = Limits::of(lock, params.starts, freeze).0;
+        let demand = Demand::of(setup, library);
+        let advice = demand.shortest(lock);
+        let advised = advice.unwrap_or(LeaseOffer::of(*limits::LEASE.end())).applied(lock);
+        let worst = Holder::new(advised, demand.disruption).longest().1;
+        let witness = worst.with(demand.disruption, demand.length);
+        let mut own = Limits::of(lock, params.starts, freeze);
         // The reader's own run is evidence too.
         let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
         if is_freeze
@@ -107,37 +133,19 @@ impl Report {
             own.loss = Loss::ByOwnFreeze(params);
         }
         let renewing = Params { renew: Renewal::On, ..lock };
-        let class = |lease| Outcome::of(self::setup(Params { lease, ..*setup.params() })).class();
+        let class = |params| Outcome::of(self::setup(params)).class();
+        let renewed = advice.is_none().then(|| demand.shortest(renewing)).flatten();
         Report {
-            is_worse_for_run: shortest.is_some_and(|lease| class(lease) < class(params.lease)),
+            is_worse_for_run: advice
+                .is_some_and(|it| class(it.applied(*setup.params())) < class(*setup.params())),
             freeze,
             own,
-            lease: Limit { length: shortest.ok_or(NoLimit::Impossible), witness },
-            fitting: fitting.map(|it| it.0),
-            with_renewal: shortest
-                .is_none()
-                .then(|| shortest_lease(renewing, freeze))
-                .flatten()
-                .map(|it| it.max(lock.lease.finite().unwrap_or_default())),
-        }
-    }
-}
-
-/// A lease that the reader can apply.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct LeaseOffer {
-    /// The lease.
-    pub lease: Duration,
-    /// Whether renewal has to be turned on with it.
-    pub turns_renewal_on: bool,
-}
-
-impl LeaseOffer {
-    /// Changes nothing that the offer does not name.
-    pub fn apply(self, params: &mut Params) {
-        params.lease = self.lease;
-        if self.turns_renewal_on {
-            params.renew = Renewal::On;
+            lease: Limit { length: advice.map(|it| it.lease).ok_or(NoLimit::Impossible), witness },
+            fitting: advice.map(|_| Limits::of(advised, params.starts, freeze)),
+            with_renewal: renewed.map(|it| it.lease.max(lock.lease.finite().unwrap_or_default())),
+            outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
+            advice,
+            library,
         }
     }
 }
@@ -150,17 +158,15 @@ fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {
 }
 
 impl Limits {
-    /// Also returns the run with the reader's freeze at the worst moment.
-    fn of(lock: Params, starts: Starts, freeze: Duration) -> (Limits, Params) {
+    fn of(lock: Params, starts: Starts, freeze: Duration) -> Limits {
         let (longest, worst) = Holder::new(lock, Disruption::Freeze).limit();
-        let limits = Limits {
+        Limits {
             lease: lock.profile().granted_lease,
             freeze: longest,
             outage: Holder::new(lock, Disruption::Outage).limit().0,
             takeover: takeover::longest(lock),
             loss: loss::find(lock, starts, worst, freeze),
-        };
-        (limits, worst.frozen_for(freeze))
+        }
     }
 
     /// Whether a freeze of this length never costs the lock.
@@ -173,35 +179,6 @@ impl Limits {
 pub(crate) fn worst_freeze(setup: &Setup) -> Params {
     let lock = setup.as_custom();
     Holder::new(lock).longest_freeze().1.frozen_for(lock.pause)
-}
-
-fn shortest_lease(lock: Params, freeze: Duration) -> Option<Duration> {
-    if !lock.has_lease() {
-        return None;
-    }
-    let longest = limits::LEASE.end().as_millis() / 1_000;
-    let holder = |lease| Holder::new(Params { lease, ..lock }, Disruption::Freeze);
-    // Advice must not turn settings that the library accepts into ones that it refuses.
-    let is_allowed = |lease| is_accepted(Params { lease, ..lock }) || !is_accepted(lock);
-    let survives = |seconds: &u64| {
-        let lease = Duration::from_secs(*seconds);
-        (lease > lock.lease || is_allowed(lease)) && holder(lease).survives(freeze)
-    };
-    // Runs with a long lease are slow, so short ones are tried first.
-    let powers = (0..=longest.ilog2()).map(|power| 1 << power);
-    let mut enough = powers.chain([longest]).find(survives)?;
-    let mut too_short = enough / 2;
-    while enough > too_short + 1 {
-        let middle = too_short.midpoint(enough);
-        if survives(&middle) { enough = middle } else { too_short = middle }
-    }
-    // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
-    let fits = |&lease: &Duration| is_allowed(lease) && covers(holder(lease).longest().0, freeze);
-    let lease = (enough..=longest).take(120).map(Duration::from_secs).find(fits)?;
-    // A service may grant more than was asked for.
-    let lease = lease.max(Params { lease, ..lock }.profile().granted_lease);
-    let own = lock.profile().granted_lease;
-    Some(if own < lease && fits(&own) { own } else { lease })
 }
 
 /// The same lock on a network on which every message takes as long as it can.
@@ -234,17 +211,6 @@ fn aligned(run: Params, elapsed: Duration) -> Params {
 /// draw of the default seed does that.
 fn with_shared_connection(lock: Params) -> Params {
     Params { seed: 0, starts: Starts::default().with(B, MICROSECOND), ..slowest(lock) }
-}
-
-/// Whether the library starts with these settings. client-go checks them (`NewLeaderElector`).
-fn is_accepted(lock: Params) -> bool {
-    let profile = lock.profile();
-    match profile.protocol {
-        Protocol::Record(rules) => {
-            rules.retry_jitter < rules.deadline && rules.deadline < profile.granted_lease
-        }
-        Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Connection(_) => true,
-    }
 }
 
 fn with_fault(run: Params, fault: Fault) -> Params {

@@ -1,8 +1,8 @@
 //! The limits in words, for the page and the command line.
 
-use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report};
+use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report, covers};
 use crate::show::phrases::seconds;
-use crate::show::words::{exact, service_words, unbroken};
+use crate::show::words::{exact, list, service_words, unbroken};
 use crate::sim::{Duration, Params, Workload};
 
 /// What all limits assume.
@@ -27,7 +27,12 @@ impl LeaseOffer {
     /// The words on its button.
     pub fn says(self) -> String {
         let verb = if self.turns_renewal_on { "Renew" } else { "Use" };
-        format!("{verb} a lease of {}", in_units(self.lease))
+        let all =
+            [("lease", Some(self.lease)), ("deadline", self.deadline), ("minimum hold", self.hold)];
+        let changed = all
+            .iter()
+            .filter_map(|(name, length)| Some(format!("a {name} of {}", in_units((*length)?))));
+        format!("{verb} {}", list(&changed.collect::<Vec<String>>()))
     }
 }
 
@@ -68,6 +73,10 @@ impl Report {
                 "You can lose the lock even without a freeze.".into()
             }
             Loss::ByOwnFreeze(_) => format!("{freeze} can lose your data."),
+            _ if let Some(outage) = self.outage => {
+                let costs = if self.is_met_by(&self.own) { "never costs" } else { "can cost" };
+                format!("An outage of {} {costs} you the lock.", in_units(outage))
+            }
             _ if self.freeze.is_zero() => "If nothing fails, you keep the lock.".into(),
             _ if self.own.survives(self.freeze) => format!("{freeze} never costs you the lock."),
             _ => format!("{freeze} can cost you the lock."),
@@ -98,7 +107,7 @@ impl Report {
             }
         };
         let warning = if self.is_worse_for_run {
-            " The run above ends worse with the lease that fits a freeze."
+            " The run above ends worse with the lease that fits."
         } else {
             ""
         };
@@ -131,7 +140,7 @@ impl Report {
             Row {
                 question: "Longest outage that a holder survives",
                 answer: answer(limits.outage, "any", |length| in_units(tenths(length))),
-                is_bad: limits.outage.length == Err(NoLimit::Impossible),
+                is_bad: !covers(limits.outage.length, self.outage.unwrap_or_default()),
                 witness: Some(limits.outage.witness),
             },
             Row {

@@ -141,7 +141,8 @@ impl CaptionWriter<'_> {
                     format!("The clocks differ, so {id}’s lease looks over."),
                 ));
             }
-            Ended::Revoked if matches!(run.setup().params().profile().protocol, Protocol::Sessions(rules) if rules.holder_watches) => {
+            Ended::Revoked if matches!(run.setup().params().profile().protocol, Protocol::Sessions(rules) if rules.holder_watches) =>
+            {
                 return Some(great(
                     BeatKind::Fault,
                     at,

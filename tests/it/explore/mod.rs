@@ -1,5 +1,6 @@
 //! Tests of `src/explore`.
 
+mod libraries;
 mod limits;
 mod map;
 mod search;

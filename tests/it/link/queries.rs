@@ -1,6 +1,8 @@
 //! Links with any text: reading them never fails, and a printed query is read back as the same.
 
 use crate::support::{custom_setups, setups};
+use lock_simulator::link::library::LIBRARIES;
+use lock_simulator::link::library::LIBRARIES;
 use lock_simulator::link::{
     Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, ThemeChoice, View, control_names,
 };
@@ -170,7 +172,8 @@ proptest! {
         ask in proptest::option::of(questions()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
-let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible };
+        let library = LIBRARIES.iter().find(|it| embed && it.params().service == setup.params().service);
+        let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible, library };
         let query = Query { params: *setup.params(), view };
         let (again, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());

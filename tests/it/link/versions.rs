@@ -39,6 +39,14 @@ const LINKS: &[&str] = &[
     "ask=map:lease.work",
     "present=on",
     "exercise=7&service=redis&scenario=normal&impossible=on",
+    "library=client-go",
+    "library=shedlock",
+    "library=redisson",
+    "library=redis-py",
+    "library=node-redlock",
+    "library=redsync",
+    "library=laravel",
+    "library=curator",
 ];
 
 /// What a link means: each key that is not at its default, and how the run ends. For the empty

@@ -1,9 +1,10 @@
 //! The gallery of runs that were rebuilt from public reports.
 
 use lock_simulator::link::Query;
+use lock_simulator::link::library::LIBRARIES;
 use lock_simulator::show::{Run, verdict, words};
 use lock_simulator::sim::{Outcome, OutcomeClass, Trace};
-use lock_simulator::site::{INCIDENTS, Incident};
+use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 
 fn outcome(query: &str) -> Outcome {
     Outcome::of(Query::parse(query).0.setup())
@@ -200,6 +201,29 @@ fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
         }
     }
     assert!(open.is_empty(), "{open:?}");
-    assert_eq!(gallery.matches('&').count(), gallery.matches(super::AMPERSAND).count());
+    // Messages of libraries keep their plain apostrophes.
+    assert!(!gallery.replace(super::AMPERSAND, "").replace("&#39;", "").contains('&'));
     assert!(!gallery.contains(['\'', '`']), "quotation marks and apostrophes are typographic");
+}
+
+#[test]
+fn every_symptom_has_a_run_with_a_harm_and_every_fix_a_run_without_one() {
+    for symptom in SYMPTOMS {
+        assert!(outcome(symptom.run).class() < OutcomeClass::Protected, "{}", symptom.run);
+        for (_, fixed) in symptom.fixes {
+            let after = outcome(fixed);
+            // No setting brings back the period in which a job was killed.
+            let is_one_crash = after.missed == 1 && outcome(symptom.run).missed > 100;
+            assert!(after.class() >= OutcomeClass::Protected || is_one_crash, "{fixed}");
+        }
+        assert!(symptom.incidents.len() + symptom.reports.len() > 0, "{}", symptom.id);
+    }
+}
+
+#[test]
+fn the_messages_of_every_library_lead_to_one_symptom() {
+    for library in LIBRARIES {
+        let found = SYMPTOMS.iter().filter(|it| it.libraries.contains(&library.word));
+        assert_eq!(found.count(), 1, "{}", library.word);
+    }
 }

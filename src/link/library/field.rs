@@ -1,0 +1,138 @@
+//! One setting of a library, in that library's unit.
+
+use crate::link::{KEYS, Key, Query, Value};
+use crate::sim::{Duration, Params, Protocol};
+
+const MINUTE: Duration = Duration::from_secs(60);
+
+/// One setting of a library.
+#[derive(Debug)]
+pub struct Field {
+    /// What the library calls it.
+    pub name: &'static str,
+    /// The key of a link that it sets.
+    pub key: &'static str,
+    /// How the library writes it.
+    pub unit: Unit,
+    /// Whether the library uses it in a run.
+    pub applies: fn(&Params) -> bool,
+}
+
+/// How a library writes a value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Unit {
+    /// A number of seconds.
+    Seconds,
+    /// A number of milliseconds.
+    Millis,
+    /// A whole number of minutes.
+    Minutes,
+    /// A duration of ISO 8601, such as `PT2H`.
+    Iso,
+    /// One of some values: each as a link writes it, and as the library does. The first one also
+    /// stands for all values that are not listed.
+    Choice(&'static [(&'static str, &'static str)]),
+}
+
+impl Unit {
+    /// What follows a number on the page.
+    pub fn symbol(self) -> &'static str {
+        match self {
+            Unit::Seconds => "s",
+            Unit::Millis => "ms",
+            Unit::Minutes => "min",
+            Unit::Iso | Unit::Choice(_) => "",
+        }
+    }
+
+    /// Advice comes in multiples of this.
+    pub fn step(self) -> Duration {
+        if self == Unit::Minutes { MINUTE } else { Duration::from_secs(1) }
+    }
+}
+
+impl Field {
+    fn key(&self) -> Option<&'static Key> {
+        KEYS.iter().copied().find(|key| key.name == self.key)
+    }
+
+    /// Its value in a run, as the library writes it.
+    pub fn print(&self, params: &Params) -> String {
+        let Some(key) = self.key() else { return String::new() };
+        let mut params = *params;
+        // No library knows the value `auto`.
+        if let Protocol::Record(rules) = params.profile().protocol {
+            (params.deadline, params.interval) = (Some(rules.deadline), Some(rules.retry));
+        }
+        let value = (key.get)(&params.into());
+        match (self.unit, value.length()) {
+            (Unit::Choice(all), _) => {
+                let chosen = all.iter().find(|(word, _)| *word == key.kind.print(value));
+                chosen.or(all.first()).map_or("", |(_, name)| name).into()
+            }
+            (_, None) => key.kind.print(value),
+            (Unit::Seconds, Some(length)) => length.to_string(),
+            (Unit::Millis, Some(length)) => (length * 1_000).to_string(),
+            (Unit::Minutes, Some(length)) => (length / 60).to_string(),
+            (Unit::Iso, Some(length)) => print_iso(length),
+        }
+    }
+
+    /// The run with a value that a reader has typed. A length may also have a unit of its own.
+    ///
+    /// # Errors
+    ///
+    /// Names the field, the text, and what is allowed.
+    pub fn enter(&self, text: &str, params: &Params) -> Result<Params, String> {
+        let Some(key) = self.key() else { return Ok(*params) };
+        let typed = text.trim().trim_matches('"').to_ascii_lowercase().replace([' ', '_'], "");
+        let is_number = typed.ends_with(|last: char| last.is_ascii_digit());
+        let word = match self.unit {
+            Unit::Choice(all) => {
+                all.iter().find(|(_, name)| *name == text).map(|(word, _)| word.to_string())
+            }
+            _ if typed.starts_with("pt") => parse_iso(&typed[2..]).map(|it| it.to_string()),
+            Unit::Seconds if is_number => Some(typed + "s"),
+            // ShedLock reads a bare number as milliseconds.
+            Unit::Millis | Unit::Iso if is_number => Some(typed + "ms"),
+            Unit::Minutes if is_number => Some(typed + "m"),
+            Unit::Seconds | Unit::Millis | Unit::Iso | Unit::Minutes => Some(typed),
+        };
+        let with = |value: Value| {
+            let mut query = Query::from(*params);
+            (key.set)(&mut query, value);
+            ((key.get)(&query.settled()) == value).then_some(query.params)
+        };
+        word.and_then(|word| with(key.kind.parse(&word)?)).ok_or_else(|| {
+            let (name, now) = (self.name, self.print(params));
+            let range = key.kind.ends().map(|(least, most)| {
+                let [least, most] = [least, most].map(|end| {
+                    key.kind.parse(&end).and_then(with).map_or(end, |it| self.print(&it))
+                });
+                format!(" It can be {least} to {most}.")
+            });
+            format!(
+                "{name}: “{text}” is not possible.{} It stays at {now}.",
+                range.unwrap_or_default()
+            )
+        })
+    }
+}
+
+fn print_iso(length: Duration) -> String {
+    let minutes = length.as_micros() / MINUTE.as_micros();
+    let rest = length.saturating_sub(MINUTE * minutes);
+    let part =
+        |count: u64, letter| if count > 0 { format!("{count}{letter}") } else { String::new() };
+    let seconds = if rest.is_zero() && minutes > 0 { String::new() } else { format!("{rest}S") };
+    format!("PT{}{}{seconds}", part(minutes / 60, 'H'), part(minutes % 60, 'M'))
+}
+
+/// Reads what follows `PT`, in small letters.
+fn parse_iso(text: &str) -> Option<Duration> {
+    const UNITS: [char; 3] = ['h', 'm', 's'];
+    let add = |sum: Duration, part: &str| {
+        Some(sum + crate::link::schema::WORK.kind.parse(part)?.length()?)
+    };
+    text.split_inclusive(UNITS).try_fold(Duration::ZERO, add).filter(|_| text.ends_with(UNITS))
+}

@@ -1,0 +1,120 @@
+//! Settings and advice in the words of a library.
+
+use lock_simulator::explore::limits::Report;
+use lock_simulator::link::Query;
+use lock_simulator::link::library::{LIBRARIES, Library, refusal};
+use lock_simulator::sim::{OutcomeClass, Params};
+
+use crate::support::{linked, run, seconds};
+
+fn query(link: &str) -> Query {
+    let (query, notices) = Query::parse(link);
+    assert_eq!(notices, [], "{link}");
+    query
+}
+
+fn report(query: &Query) -> Report {
+    Report::with_library(&query.setup(), query.library())
+}
+
+fn advised(link: &str) -> Params {
+    report(&query(link)).offer().expect(link).applied(query(link).params)
+}
+
+#[test]
+fn a_library_sets_defaults_that_other_keys_override_wherever_they_stand() {
+    for library in LIBRARIES {
+        let link = format!("library={}", library.word);
+        assert_eq!(
+            (query(&link).params, query(&link).print()),
+            (query(library.defaults).params, link)
+        );
+    }
+    assert_eq!(query("lease=5&library=redisson").print(), "library=redisson&lease=5");
+    assert_eq!(query("library=redisson&service=etcd").print(), "lease=30&renew=on");
+}
+
+#[test]
+fn every_field_reads_what_it_prints_and_explains_nonsense() {
+    for library in LIBRARIES {
+        let params = library.params();
+        for field in library.fields {
+            assert_eq!(field.enter(&field.print(&params), &params), Ok(params), "{}", field.name);
+            for nonsense in ["", "x", "-1", "PT", "PT5", "ptä", "30,000", "99999999999999999999"] {
+                let error = field.enter(nonsense, &params).expect_err(nonsense);
+                assert!(error.starts_with(field.name) && error.contains(nonsense), "{error}");
+            }
+        }
+    }
+    let shedlock = Library::from_word("shedlock").expect("it is there");
+    for text in ["PT1H30M", "\"PT90M\"", "90m", "1.5 h", "5_400_000"] {
+        let params = shedlock.fields[0].enter(text, &shedlock.params()).expect(text);
+        assert_eq!(shedlock.fields[0].print(&params), "PT1H30M");
+    }
+}
+
+#[test]
+fn settings_that_a_library_refuses_stay_and_get_its_rule_and_the_advice_keeps_that_rule() {
+    for (link, rule) in [
+        ("library=client-go&deadline=15", "below LeaseDuration, 15 s"),
+        ("service=kubernetes&workload=leader&deadline=9", "below LeaseDuration, 5 s"),
+        ("library=client-go&interval=9", "1.2 times RetryPeriod"),
+        ("library=shedlock&hold=20m", "not be above lockAtMostFor"),
+    ] {
+        assert_eq!(query(link).print(), link);
+        assert!(
+            refusal(query(link).setup().params()).is_some_and(|it| it.contains(rule)),
+            "{link}"
+        );
+        assert_eq!(refusal(&advised(link)), None, "{link}");
+    }
+}
+
+#[test]
+fn the_advice_for_every_library_fits_and_is_final() {
+    for library in LIBRARIES {
+        let own = query(&format!("library={}&work=20&pause=12", library.word));
+        let first = report(&own);
+        let params = first.advice.expect(library.word).applied(own.params);
+        let second = report(&Query { params, ..own });
+        assert!(second.is_met_by(&second.own), "{}", library.word);
+        assert_eq!((second.offer(), first.code()), (None, Some(library.code(&params))));
+    }
+}
+
+#[test]
+fn the_settings_for_problems_on_call_mend_their_runs() {
+    for (link, code) in [
+        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 63 * time.Second"),
+        (
+            "library=shedlock&scenario=late&pause=3m&every=24h&lease=2h",
+            "lockAtLeastFor = \"PT3M1S\"",
+        ),
+        ("library=redis-py&lease=30&work=40", "timeout=49,"),
+        ("library=redisson&pause=30&work=60", "setLockWatchdogTimeout(46000);"),
+    ] {
+        let found = report(&query(link)).code().expect(link);
+        assert!(found.contains(code), "{found}");
+        assert!(linked(link).outcome.class() < OutcomeClass::Protected, "{link}");
+        assert_eq!(run(advised(link)).outcome.class(), OutcomeClass::Safe, "{link}");
+    }
+    assert_eq!(advised("library=laravel&work=70&every=10m").lease, seconds(120));
+}
+
+#[test]
+fn a_leader_with_the_advised_settings_rides_out_its_outage_whenever_that_begins() {
+    let params = advised("library=client-go&scenario=outage&pause=60");
+    for seed in 0..1_000 {
+        let outage =
+            query(&format!("scenario=custom&faults=outage:service:{}ms:60", 1_000 + seed * 7))
+                .params;
+        let params = Params {
+            seed,
+            scenario: outage.scenario,
+            faults: outage.faults,
+            work: seconds(5),
+            ..params
+        };
+        assert_eq!(run(params).outcome.class(), OutcomeClass::Safe, "{seed}");
+    }
+}
