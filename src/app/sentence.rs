@@ -7,7 +7,7 @@ use super::browser;
 use super::page::{Change, Page};
 use crate::link::{Key, Query, schema};
 use crate::show::phrases::{before_length, besides_work, happens, seconds, then};
-use crate::show::scenarios::Entry;
+use crate::show::scenarios::{Entry, with_service};
 use crate::show::words::{
     policy_name, receiver_name, service_name, why_unavailable, workload_name,
 };
@@ -35,8 +35,8 @@ fn Short(page: Page) -> impl IntoView {
     view! {
         <p class="tale">
             <span class="roomy">"Client "</span>
-            "A has a lease of "
-            <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            {move || if page.query.get().params.has_lease() { "A has a lease of " } else { "A has the lock" }}
+            <span class="w" hidden=move || !page.query.get().params.has_lease()><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
@@ -60,7 +60,7 @@ fn Whole(page: Page) -> impl IntoView {
         let setup = page.query.get().setup();
         let (params, granted) = (setup.params(), setup.granted_lease());
         let receiver = receiver_name(params);
-        match granted == page.query.get().params.lease {
+        match !params.has_lease() || granted == page.query.get().params.lease {
             true => format!(". The {receiver} "),
             false => {
                 let service = service_name(params.service);
@@ -79,10 +79,12 @@ fn Whole(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params)}
-            " on a "
-            <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
-            " of "
-            <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            <span hidden=move || !page.query.get().params.has_lease()>
+                " on a "
+                <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
+                " of "
+                <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            </span>
             {granted}
             <span class="w">
                 "checks " <Choice page key=&schema::STORAGE label="What the storage checks" words=checks /> "."
@@ -171,7 +173,13 @@ pub fn Choice(
     words: fn(&Params) -> Words,
 ) -> impl IntoView {
     let chosen = move || key.kind.print((key.get)(&page.query.get().settled())).to_string();
-    let choose = move |word: String| page.change(Change::Step, |params| read(key, &word, params));
+    let choose = move |word: String| {
+        let service = ServiceKind::from_word(&word).filter(|_| *key == schema::SERVICE);
+        page.change(Change::Step, |params| match service {
+            Some(service) => *params = with_service(params, service),
+            None => read(key, &word, params),
+        });
+    };
     let option = move |(word, name, is_possible): (&'static str, String, bool)| {
         view! {
             <option value=word disabled=!is_possible selected=move || chosen() == word>{name}</option>

@@ -102,13 +102,18 @@ fn table(report: &Report, shown: RwSignal<Option<Query>>) -> impl IntoView + use
     let rows = report.rows(&report.own).map(|own| {
         view! { <tr><th scope="row">{own.question}</th>{cell(own)}{fitting.next().map(cell)}</tr> }
     });
+    let own = report
+        .own
+        .lease
+        .finite()
+        .map_or("your lock".into(), |it| format!("your lease: {}", seconds(it)));
     let run = Some(report.lease.witness);
     let shortest = report.lease.length.ok().map(|lease| {
         view! { <th scope="col">"shortest that fits: " <Witness run text=seconds(lease) shown /></th> }
     });
     view! {
         <table>
-            <thead><tr><td></td><th scope="col">"your lease: " {seconds(report.own.lease)}</th>{shortest}</tr></thead>
+            <thead><tr><td></td><th scope="col">{own}</th>{shortest}</tr></thead>
             <tbody>{rows}</tbody>
         </table>
     }

@@ -13,10 +13,10 @@ pub use loss::Loss;
 pub use words::{ASSUMPTIONS, Row};
 
 use crate::link::Query;
-use crate::link::library::Library;
+use crate::link::library::{Library, refusal};
 use crate::sim::{
     ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
-    Starts, Time, World, limits,
+    Starts, Time, Workload, World, limits,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -81,6 +81,8 @@ pub struct Report {
     pub outage: Option<Duration>,
     /// That lease, with the settings that move with it.
     pub advice: Option<LeaseOffer>,
+    /// Whether the library of the service refuses the reader's settings.
+    is_refused: bool,
     /// The reader's library.
     pub library: Option<&'static Library>,
 }
@@ -91,14 +93,25 @@ impl Report {
         let renewed = self
             .with_renewal
             .map(|lease| LeaseOffer { turns_renewal_on: true, ..LeaseOffer::of(lease) });
-        renewed.or(self
-            .advice
-            .filter(|it| *it != LeaseOffer::of(self.own.lease) && !self.is_worse_for_run))
+        renewed.or(self.harmless_advice().filter(|it| *it != LeaseOffer::of(self.own.lease)))
+    }
+
+    fn harmless_advice(&self) -> Option<LeaseOffer> {
+        let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
+        // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
+        // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
+        let run = self.lease.witness;
+        let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
+        let has_reason = run.workload != Workload::Leader
+            || self.outage.is_some()
+            || self.is_refused
+            || !self.freeze.is_zero() && advice.deadline.is_none();
+        (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
     }
 
     /// The settings that fit, in the syntax of the reader's library.
     pub fn code(&self) -> Option<String> {
-        let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
+        let advice = self.harmless_advice()?;
         Some(self.library?.code(&advice.applied(self.lease.witness)))
     }
 
@@ -146,6 +159,7 @@ impl Report {
             outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
             advice,
             library,
+            is_refused: refusal(&lock).is_some(),
         }
     }
 }
@@ -178,7 +192,7 @@ impl Limits {
 /// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
 pub(crate) fn worst_freeze(setup: &Setup) -> Params {
     let lock = setup.as_custom();
-    Holder::new(lock).longest_freeze().1.frozen_for(lock.pause)
+    Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)
 }
 
 /// The same lock on a network on which every message takes as long as it can.

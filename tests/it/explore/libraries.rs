@@ -73,7 +73,7 @@ fn settings_that_a_library_refuses_stay_and_get_its_rule_and_the_advice_keeps_th
 #[test]
 fn the_advice_for_every_library_fits_and_is_final() {
     for library in LIBRARIES {
-        let own = query(&format!("library={}&work=20&pause=12", library.word));
+        let own = query(&format!("library={}&work=20&pause=20", library.word));
         let first = report(&own);
         let params = first.advice.expect(library.word).applied(own.params);
         let second = report(&Query { params, ..own });
