@@ -98,6 +98,11 @@ impl Report {
 
     fn harmless_advice(&self) -> Option<LeaseOffer> {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
+        // The hold mends a job that runs twice. A shorter lease would only add a risk.
+        if advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_)) {
+            let lease = advice.lease.max(self.own.lease.finite().unwrap_or_default());
+            return Some(LeaseOffer { lease, ..advice });
+        }
         // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
         // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
         let run = self.lease.witness;

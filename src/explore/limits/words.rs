@@ -83,7 +83,7 @@ impl Report {
         };
         let data = match self.own.loss {
             _ if lock.is_pooled() => {
-                "Clients share the connection that has the lock. Give the lock a connection of its own."
+                "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
             }
             Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
             _ if sends => "No lease rules out a second e-mail. An idempotency key does.",

@@ -85,10 +85,10 @@ fn the_advice_for_every_library_fits_and_is_final() {
 #[test]
 fn the_settings_for_problems_on_call_mend_their_runs() {
     for (link, code) in [
-        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 63 * time.Second"),
+        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 61 * time.Second"),
         (
             "library=shedlock&scenario=late&pause=3m&every=24h&lease=2h",
-            "lockAtLeastFor = \"PT3M1S\"",
+            "\"PT2H\", lockAtLeastFor = \"PT3M1S\"",
         ),
         ("library=redis-py&lease=30&work=40", "timeout=49,"),
         ("library=redisson&pause=30&work=60", "setLockWatchdogTimeout(46000);"),
