@@ -126,7 +126,9 @@ impl Page {
         });
         let setups = Memo::new(move |_| {
             let query = attack.get().map_or_else(|| query.get(), Query::from);
-            (query.setup(), query.other().map(|other| other.setup()))
+            // The other run could give the answer to a question away.
+            let other = query.other().filter(|_| query.view.quiz.is_none());
+            (query.setup(), other.map(|other| other.setup()))
         });
         let scene = derived(move |before| {
             let ((setup, other), before) = (setups.get(), before.map(Arc::as_ref));
@@ -300,6 +302,7 @@ impl Page {
             self.before.set_value(Some(before.params));
         }
         query.view.t = Duration::ZERO;
+        query.view.library = query.library();
         // What was said of an earlier change need not be true any more.
         if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
             self.notices.set(Vec::new());
