@@ -67,6 +67,8 @@ impl Holder {
         // Neither fault touches the storage, so a leader's many writes would only add steps.
         if run.workload == Workload::Leader {
             (run.work, run.pause) = (run.finite_lease(), run.finite_lease());
+// One that checks before each of them sees every lapse of its lease.
+run.abort_on_lease_loss |= setup(run).job(A).check;
         }
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.

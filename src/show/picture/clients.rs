@@ -180,7 +180,8 @@ impl Drawing<'_> {
             _ => false,
         };
         let both = both && !self.run.trace.events.iter().any(renews_blindly);
-        let both = both && client.turn.is_none_or(|turn| self.run.turns[turn].why != Some(Ended::Revoked));
+        let both =
+            both && client.turn.is_none_or(|turn| self.run.turns[turn].why != Some(Ended::Revoked));
         let is_left_behind = |event: &Event| event.kind.left_behind() == Some(client.id);
         let words = if self.run.trace.events.iter().any(is_left_behind) {
             forms(["has it only at the old server", "at the old server", "has no lock"])

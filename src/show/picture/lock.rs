@@ -103,7 +103,9 @@ impl Drawing<'_> {
     /// Draws a notch for each renewal. Returns how many there are.
     fn draw_renewals(&mut self, lane: Lane, turn: &Turn) -> usize {
         let own = self.run.tries().filter(|client| client.id == turn.client);
-        let is_within = |at: &&crate::sim::Time| **at > turn.span.from && **at < turn.lease_over.min(self.axis.end());
+        let is_within = |at: &&crate::sim::Time| {
+            **at > turn.span.from && **at < turn.lease_over.min(self.axis.end())
+        };
         let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
         let renewals: Vec<_> = renewals.copied().collect();
         for &at in self.thinned(&renewals, 12.0, |at| (**at, **at)) {

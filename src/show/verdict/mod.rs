@@ -54,7 +54,9 @@ pub fn verdict(run: &Run) -> Verdict {
     if !conditions.is_empty() {
         reason += &format!(" Also, {}.", clauses(run, &conditions));
     }
-    if main.is_some_and(|main| main.harm == Harm::Stepdown) { reason += " Giving up is the price of safety."; }
+    if main.is_some_and(|main| main.harm == Harm::Stepdown) {
+        reason += " Giving up is the price of safety.";
+    }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
@@ -138,9 +140,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
         Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
         Harm::MissedJob => format!("{why}.{}", progress::missed(run)),
-        Harm::Stepdown => {
-            why + "."
-        }
+        Harm::Stepdown => why + ".",
         Harm::LateWrite if run.workload() == Workload::Cron => {
             format!("{why}. Nobody else sent it this time.")
         }

@@ -42,7 +42,10 @@ impl World {
                 }
                 Workload::Cron => {
                     self.schedule.is_overfull()
-                        || is_quiet && self.is_schedule_done() && self.all_are(&[Idle, Hung, Releasing, Over]) && self.those(&[Releasing]).all(|id| self.is_locked_out(id))
+                        || is_quiet
+                            && self.is_schedule_done()
+                            && self.all_are(&[Idle, Hung, Releasing, Over])
+                            && self.those(&[Releasing]).all(|id| self.is_locked_out(id))
                 }
             }
     }

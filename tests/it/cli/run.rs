@@ -90,7 +90,10 @@ fn the_log_is_printed_as_numbered_lines() {
 #[test]
 fn a_bad_query_is_refused_with_exit_code_2_and_a_notice() {
     for (query, notice) in [
-        ("lease=0", "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h."),
+        (
+            "lease=0",
+            "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
+        ),
         ("colour=red", "There is no key colour."),
         ("service=redlock&storage=fencing", "service=redlock, which hands out no fencing token."),
         ("seed=1&seed=2", "seed is given more than once."),

@@ -47,7 +47,10 @@ fn the_harm_to_look_for_and_the_faults_to_try_can_be_chosen() {
 #[test]
 fn a_bad_argument_is_refused_with_exit_code_2_and_named() {
     for (arguments, named) in [
-        (&["lease=0"][..], "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h."),
+        (
+            &["lease=0"][..],
+            "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
+        ),
         (&["--bad", "worse"], "'worse' for '--bad <BAD>'\n  [possible values: overlap, double"),
         (
             &["--faults", "9"],

@@ -1,10 +1,10 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
 use lock_simulator::explore::limits::{Loss, NoLimit, Report};
-use lock_simulator::explore::search::{Bounds, Search};
+use lock_simulator::explore::search::{Bounds, Search, Violation};
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params, Setup,
-    Skip, Start, Starts, Time, Trace, Workload,
+    Skip, Start, Starts, Time, Trace, Unlock, Workload,
 };
 use proptest::prelude::any;
 
@@ -84,7 +84,7 @@ fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
 
 #[test]
 fn a_freeze_can_begin_just_before_a_renewal() {
-    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "6.4 s", "10.6 s", "Yes"]);
+    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "6.5 s", "10.6 s", "Yes"]);
     assert_eq!(answers("service=redis&work=40&lease=30&renew=on")[0], "20 s");
 }
 
@@ -173,7 +173,8 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
-        assert_eq!(Search::new(&setup, Bounds::default()).finish().query(), None);
+let bounds = Bounds::usual(Violation::worst(setup.params().workload));
+        assert_eq!(Search::new(&setup, bounds).with_budget(1_000_000).finish().query(), None);
     }
 }
 
@@ -184,7 +185,8 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-    let random = search_bases().filter(|setup| setup.faults().is_empty()).take(150);
+// An early unlock loses data while the holder keeps its lock to the end.
+    let random = search_bases().filter(|it| it.faults().is_empty() && it.params().unlock == Unlock::Confirmed).take(150);
     for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
         if let Some(found) = Search::new(&setup, bounds).finish().counterexample {

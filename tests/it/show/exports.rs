@@ -86,7 +86,10 @@ fn the_error_says_why_a_text_cannot_be_opened_and_what_is_expected() {
     }
     for (link, what) in [
         ("colour=red", "There is no key colour."),
-        ("lease=0", "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h."),
+        (
+            "lease=0",
+            "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
+        ),
         ("seed=1&seed=2", "seed is given more than once."),
         (&"a".repeat(70_000), "The link is longer than 64 KiB and was not read."),
     ] {

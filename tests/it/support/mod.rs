@@ -173,6 +173,13 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 pub fn search_bases() -> impl Iterator<Item = Setup> {
     let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
-    let is_brief = |setup: &Setup| setup.params().workload == Workload::Update || setup.params().jitter.is_zero() && Scope::new(setup, Bounds::default()).longest() <= seconds(10);
-    bases.filter(is_brief).filter(|setup| { let trace = Trace::of(*setup); trace.events.len() < 50 && trace.end < at(600_000) })
+    let is_brief = |setup: &Setup| {
+        setup.params().workload == Workload::Update
+            || setup.params().jitter.is_zero()
+                && Scope::new(setup, Bounds::default()).longest() <= seconds(10)
+    };
+    bases.filter(is_brief).filter(|setup| {
+        let trace = Trace::of(*setup);
+        trace.events.len() < 50 && trace.end < at(600_000)
+    })
 }

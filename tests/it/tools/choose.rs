@@ -88,7 +88,7 @@ fn the_example_run_loses_no_data_and_repeats_a_job_exactly_where_no_check_is_rec
     for (system, advice) in [500, 5000, 7300, 120_000].into_iter().flat_map(all) {
         let Some(run) = advice.run else { continue };
         let class = Outcome::of(Setup::new(run).expect("it can be run")).class();
-assert_ne!(class, OutcomeClass::Corrupted, "{run:?}");
+        assert_ne!(class, OutcomeClass::Corrupted, "{run:?}");
         assert_eq!(class == OutcomeClass::Duplicated, system.harm == Harm::Time, "{run:?}");
     }
 }
