@@ -169,7 +169,7 @@ fn Scenarios(page: Page) -> impl IntoView {
         view! { <optgroup label=workload_name(workload)>{options}</optgroup> }
     };
     Either::Right(view! {
-        <select data-id="What happens" aria-label="What happens" on:change:target=move |event| choose(event.target().value())>
+        <select data-id="What happens" aria-label="What happens" disabled=move || page.question().is_some() on:change:target=move |event| choose(event.target().value())>
             {Workload::ALL.iter().map(group).collect_view()}
         </select>
     })
@@ -214,7 +214,7 @@ fn Choice(
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
-        <select data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+        <select disabled=move || page.question().is_some() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
             {move || words().map(option).collect_view()}
         </select>
     })
@@ -241,6 +241,7 @@ fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
             type="text"
             data-id=label
             inputmode=move || if unit().is_empty() { "text" } else { "decimal" }
+            disabled=move || page.question().is_some()
             autocomplete="off"
             size="1"
             aria-label=label

@@ -12,8 +12,8 @@ pub use words::{ASSUMPTIONS, Row};
 
 use crate::link::Query;
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
-    Starts, Time, Workload, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, ReleaseMode, Renewal,
+    Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
 };
 use holder::{Disruption, Holder};
 
@@ -38,7 +38,7 @@ pub enum NoLimit {
     Unbounded,
     /// No length works.
     Impossible,
-    /// The run that would tell is cut short.
+    /// It was not worked out, for example because a run is cut short.
     Unknown,
 }
 
@@ -148,6 +148,15 @@ impl LeaseOffer {
     }
 }
 
+fn longest_outage(lock: Params) -> Limit {
+    // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
+    // on the timing of the waiters, and the runs of a holder leave those out.
+    if lock.release == ReleaseMode::Naive && lock.has_option(ServiceOption::Release) {
+        return Limit { length: Err(NoLimit::Unknown), witness: lock };
+    }
+    Holder::new(lock, Disruption::Outage).limit().0
+}
+
 fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {
     match limit {
         Ok(longest) => length <= longest,
@@ -162,7 +171,7 @@ impl Limits {
         let limits = Limits {
             lease: lock.profile().granted_lease,
             freeze: longest,
-            outage: Holder::new(lock, Disruption::Outage).limit().0,
+            outage: longest_outage(lock),
             takeover: takeover::longest(lock),
             loss: loss::find(lock, starts, worst, freeze),
         };

@@ -173,7 +173,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
-let bounds = Bounds::usual(Violation::worst(setup.params().workload));
+        let bounds = Bounds::usual(Violation::worst(setup.params().workload));
         assert_eq!(Search::new(&setup, bounds).with_budget(1_000_000).finish().query(), None);
     }
 }
@@ -185,8 +185,10 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-// An early unlock loses data while the holder keeps its lock to the end.
-    let random = search_bases().filter(|it| it.faults().is_empty() && it.params().unlock == Unlock::Confirmed).take(150);
+    // An early unlock loses data while the holder keeps its lock to the end.
+    let random = search_bases()
+        .filter(|it| it.faults().is_empty() && it.params().unlock == Unlock::Confirmed)
+        .take(150);
     for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
         if let Some(found) = Search::new(&setup, bounds).finish().counterexample {
