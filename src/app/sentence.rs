@@ -139,7 +139,7 @@ fn Scenarios(page: Page) -> impl IntoView {
         view! { <optgroup label=workload_name(workload)>{options}</optgroup> }
     };
     Either::Right(view! {
-        <select data-id="What happens" aria-label="What happens" on:change:target=move |event| choose(event.target().value())>
+        <select data-id="What happens" aria-label="What happens" disabled=move || page.question().is_some() on:change:target=move |event| choose(event.target().value())>
             {Workload::ALL.iter().map(group).collect_view()}
         </select>
     })
@@ -217,8 +217,8 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
         <input
             type="text"
             data-id=label
-            disabled=move || page.question().is_some()
             inputmode=move || if unit().is_empty() { "text" } else { "decimal" }
+            disabled=move || page.question().is_some()
             autocomplete="off"
             size="1"
             aria-label=label

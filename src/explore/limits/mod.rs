@@ -15,8 +15,8 @@ pub use words::{ASSUMPTIONS, Row};
 use crate::link::Query;
 use crate::link::library::{Library, refusal};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, Renewal, Scenario, Setup,
-    Starts, Time, Workload, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, ReleaseMode, Renewal,
+    Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -42,7 +42,7 @@ pub enum NoLimit {
     Unbounded,
     /// No length works.
     Impossible,
-    /// The run that would tell is cut short.
+    /// It was not worked out, for example because a run is cut short.
     Unknown,
 }
 
@@ -169,6 +169,15 @@ impl Report {
     }
 }
 
+fn longest_outage(lock: Params) -> Limit {
+    // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
+    // on the timing of the waiters, and the runs of a holder leave those out.
+    if lock.release == ReleaseMode::Naive && lock.has_option(ServiceOption::Release) {
+        return Limit { length: Err(NoLimit::Unknown), witness: lock };
+    }
+    Holder::new(lock, Disruption::Outage).limit().0
+}
+
 fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {
     match limit {
         Ok(longest) => length <= longest,
@@ -182,7 +191,7 @@ impl Limits {
         Limits {
             lease: lock.profile().granted_lease,
             freeze: longest,
-            outage: Holder::new(lock, Disruption::Outage).limit().0,
+            outage: longest_outage(lock),
             takeover: takeover::longest(lock),
             loss: loss::find(lock, starts, worst, freeze),
         }

@@ -103,7 +103,9 @@ impl Setting {
         let step = match far < most {
             true => round_up(far / parts),
             false => {
-                let divides = |step: Duration| most.as_micros().is_multiple_of(step.as_micros());
+                let divides = |step: Duration| {
+                    most.as_micros().is_multiple_of(step.as_micros()) && step * parts >= most
+                };
                 (1..=parts)
                     .rev()
                     .map(|parts| Duration::from_millis((most / parts).as_millis()))
