@@ -185,7 +185,7 @@ keys! {
         |params| params.has_option(ServiceOption::Pool), params.pool, word(Pool::word), from_word(Pool::from_word);
     KEEPALIVE "keepalive": Kind::Seconds(limits::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Length, Value::length;
-    UNLUCKY "unlucky": Kind::Switch, "Whether a waiter of Kubernetes draws the random waits that delay its takeover most.",
+    UNLUCKY "unlucky": Kind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
         |params| params.has_option(ServiceOption::Unlucky), params.unlucky, Value::Switch, Value::switch;
     NODES "nodes": Kind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count,

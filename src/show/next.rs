@@ -177,10 +177,8 @@ fn remedy(run: &Run) -> Next {
         remedies.splice(0..0, [("turn on fencing tokens", fencing), (reads, marked)]);
     }
     if params.allows(Policy::Transaction) {
-        remedies.insert(
-            0,
-            ("write in the lock’s transaction", Params { storage: Policy::Transaction, ..*params }),
-        );
+        let together = Params { storage: Policy::Transaction, ..*params };
+        remedies = vec![("write in the lock’s transaction", together)];
     }
     remedies.retain(|(_, remedy)| remedy != params);
     let tried =

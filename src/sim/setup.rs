@@ -100,7 +100,7 @@ pub struct Params {
     pub pool: Pool,
     /// How long PostgreSQL keeps the connection of a host that does not answer.
     pub keepalive: Duration,
-    /// Whether a waiter of Kubernetes draws the waits that delay its takeover most.
+    /// Whether a waiter that polls draws the waits that delay its takeover most.
     pub unlucky: bool,
 }
 

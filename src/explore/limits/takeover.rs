@@ -4,11 +4,11 @@ use super::{
     A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, first, setup, slowest, with_fault,
 };
 use crate::sim::{
-    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, Start, Time,
-    Workload, limits,
+    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, ServiceOption, Start,
+    Time, Workload, limits,
 };
 
-/// How many of a polling client's random waits are tried.
+/// How many seeds are tried where `unlucky` does not decide.
 const SEEDS: u32 = 256;
 
 /// The holder dies right after it has asked for a whole lease. The next client just misses its end.
@@ -26,8 +26,7 @@ pub fn longest(lock: Params) -> Limit {
         lock,
         (lock.finite_lease() + lock.latency).saturating_sub(MICROSECOND),
     ));
-    let waits_at_random =
-        lock.workload != Workload::Cron && lock.expires() && !lock.is_timed_by_waiters();
+    let waits_at_random = lock.workload != Workload::Cron && lock.expires() && !run.unlucky;
     if lock.is_pooled() {
         // The pool keeps the lock. Only chance lets the next client in.
         let mut runs = (0..SEEDS).map(|seed| Params { seed, ..run });
@@ -65,6 +64,7 @@ fn worst_crash(lock: Params) -> (Params, Time) {
     let at_crash = |kind| Fault { start: Start::At(crash), kind };
     let mut run = with_fault(lock, at_crash(FaultKind::Crash { client: A }));
     let waits = lock.workload != Workload::Cron;
+    run.unlucky = waits && lock.has_option(ServiceOption::Unlucky);
     let start = match protocol {
         Protocol::Sessions(rules)
             if waits && (rules.delay_retry.is_zero() || rules.lock_delay.is_zero()) =>
@@ -74,7 +74,6 @@ fn worst_crash(lock: Params) -> (Params, Time) {
         Protocol::Sessions(_) | Protocol::Keys(_) => just_too_early(run, crash),
         Protocol::Record(_) => {
             // B reads just before A's update arrives, and sees that only at its next poll.
-            run.unlucky = true;
             crash - MICROSECOND * 2
         }
         Protocol::Connection(_) => {

@@ -41,7 +41,7 @@ impl Setting {
     /// Its value in a run. `None`: it makes no difference there.
     pub fn of(self, params: &Params) -> Option<Duration> {
         match self {
-            Setting::Lease => params.lease.finite(),
+            Setting::Lease => params.lease.finite().filter(|_| params.has_lease()),
             Setting::Pause if (PAUSE.matters)(params) => Some(params.pause),
             Setting::Pause => first_length(params).map(|(_, length)| length),
             Setting::Work => Some(params.work),

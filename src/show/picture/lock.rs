@@ -320,7 +320,10 @@ impl Drawing<'_> {
         let y = if self.lanes.sizes.has_names_above() {
             last.top - 10.0
         } else {
-            (first.bottom() + last.top) / 2.0
+            // A third client may lie between the two, so the words go right above the last.
+            let above =
+                self.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
+            (above.bottom() + last.top) / 2.0
         };
         let note = self.note(words, Near::Middle((from + to) / 2.0), y, double.span.from, Ink::Bad);
         let wish = Wish { from: from + 3.0, to: to - 3.0, size: 13, margin: 1.0, ..note.wish };

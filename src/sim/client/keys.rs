@@ -172,11 +172,16 @@ impl KeyLock {
             }
             Purpose::Acquire => {
                 // A server that did not answer may have stored the key all the same, and one that
-                // said yes has stored it, even if too late.
-                if self.servers > 1 || !all_answered || won > 0 {
+                // said yes has stored it, even if too late. ShedLock does not clean up after silence.
+                let params = context.setup.params();
+                if self.servers > 1 || !all_answered && params.has_values() || won > 0 {
                     self.send(Purpose::Release, context);
                 }
-                let retry_in = self.retry + context.random.up_to(self.retry / 4);
+                let retry_in = self.retry
+                    + match params.unlucky {
+                        true => self.retry / 4,
+                        false => context.random.up_to(self.retry / 4),
+                    };
                 Some(LockEvent::Refused { won, answered, retry_in })
             }
             Purpose::Renew if good => {

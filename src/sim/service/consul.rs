@@ -68,7 +68,9 @@ pub fn profile(params: &Params) -> Profile {
         can_omit_expiry: false,
         failover: Failover::Election,
         forgets: false,
-        handover: granted_lease + lock_delay + RETRY,
+        handover: granted_lease
+            + lock_delay
+            + if lock_delay.is_zero() { Duration::ZERO } else { RETRY },
         cycle: Duration::ZERO,
         is_random: false,
         options: &[ServiceOption::LockDelay],

@@ -70,6 +70,7 @@ pub fn profile(params: &Params) -> Profile {
         is_random: true,
         options: &[
             ServiceOption::Retry,
+            ServiceOption::Unlucky,
             ServiceOption::Token,
             ServiceOption::Release,
             ServiceOption::Extend,

@@ -55,6 +55,11 @@ pub fn profile(params: &Params) -> Profile {
         handover: params.retry,
         cycle: Duration::ZERO,
         is_random: true,
-        options: &[ServiceOption::Nodes, ServiceOption::Retry, ServiceOption::Restart],
+        options: &[
+            ServiceOption::Nodes,
+            ServiceOption::Retry,
+            ServiceOption::Unlucky,
+            ServiceOption::Restart,
+        ],
     }
 }

@@ -61,6 +61,7 @@ pub fn profile(params: &Params) -> Profile {
         options: &[
             ServiceOption::DbTime,
             ServiceOption::Retry,
+            ServiceOption::Unlucky,
             ServiceOption::Release,
             ServiceOption::Lag,
         ],

@@ -40,6 +40,8 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     };
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
+        // A candidate that freezes after its read has no lock to lose.
+        EventKind::Refused { .. } if trace.setup.params().is_timed_by_waiters() => false,
         // From then on, a waiter with the right timing takes over.
         EventKind::PromiseOver => {
             event.client() == Some(A) && trace.setup.params().is_timed_by_waiters()

@@ -41,10 +41,13 @@ fn replayed(found: Params) -> Outcome {
 #[test]
 fn without_fencing_one_fault_is_enough_with_every_service() {
     for service in ServiceKind::ALL.iter().copied() {
-        let found = search(Params { service, ..Params::default() }, bounds("overwritten"));
+        let params = Params { service, ..Params::default() };
+        // Without a lease no write is late, but an update is lost all the same.
+        let bounds = bounds(if params.has_lease() { "overwritten" } else { "lost-update" });
+        let found = search(params, bounds);
         let run = found.counterexample.expect("there is such a run");
         assert_eq!(run.faults.iter().count(), 1, "{service:?}");
-        assert!(replayed(run).overwritten > 0, "{service:?}");
+        assert!(bounds.violation.is_in(&replayed(run)), "{service:?}");
     }
 }
 
@@ -413,7 +416,12 @@ fn the_table_has_a_search_for_every_storage_that_a_service_allows() {
     for cell in cells {
         let params = cell.setup.params();
         let found = cell.findings.expect("it is over").counterexample;
-        assert_eq!(found.is_some(), params.storage == Policy::Any, "{params:?}");
+        // Without a lease, a holder keeps its lock until its write has arrived.
+        assert_eq!(
+            found.is_some(),
+            params.storage == Policy::Any && params.has_lease(),
+            "{params:?}"
+        );
         assert!(found.is_none_or(|found| found.service == params.service));
     }
     assert!((table.progress() - 1.0).abs() < f64::EPSILON);

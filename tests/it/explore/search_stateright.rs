@@ -5,11 +5,12 @@ use crate::support::model;
 use crate::support::{search_bases, seconds, services_and_policies};
 use lock_simulator::explore::search::{Bounds, Kinds, Search, Violation};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Scenario, Setup};
+use lock_simulator::sim::{Duration, Params, Scenario, ServiceKind, Setup};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 /// Asserts that both agree on whether some run goes wrong.
 fn assert_agree(setup: Setup, bounds: Bounds) -> Checked {
+    eprintln!("TIMING {}", crate::support::link(&setup));
     let found = Search::new(&setup, bounds).finish().counterexample;
     let checked = Schedules::new(setup, bounds).check();
     assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {:?}", setup.params());
@@ -26,7 +27,23 @@ fn linked(link: &str) -> Setup {
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
     for params in services_and_policies() {
-        let quick = Params { lease: seconds(2), work: Duration::ZERO, nodes: 3, ..params };
+        let quick = Params {
+            lease: seconds(2),
+            work: Duration::ZERO,
+            nodes: 3,
+            lockdelay: Some(Duration::ZERO),
+            keepalive: seconds(2),
+            ..params
+        };
+        // Polls and long sessions take many steps. Without latency they take fewer.
+        let quick = match params.service {
+            ServiceKind::Kubernetes | ServiceKind::Consul => Params {
+                latency: Duration::ZERO,
+                interval: Some(quick.finite_lease() / 2),
+                ..quick
+            },
+            _ => quick,
+        };
         let setup =
             Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
         for bad in Violation::ALL.iter().copied() {

@@ -2,7 +2,6 @@
 
 use crate::support::{custom_setups, setups};
 use lock_simulator::link::library::LIBRARIES;
-use lock_simulator::link::library::LIBRARIES;
 use lock_simulator::link::{
     Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, ThemeChoice, View, control_names,
 };

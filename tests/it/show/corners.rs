@@ -1,7 +1,7 @@
 //! Rare cases in which the simulator once said something untrue about a run.
 
 use crate::support::{
-    A, B, acquired, at, ended, ending, fates, first, has, linked, millis, seconds, with_tokens,
+    A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, has, linked, millis, seconds,
     writes,
 };
 use lock_simulator::link::Query;
@@ -101,7 +101,7 @@ fn slewing_does_harm_if_the_clock_runs_fast_enough() {
 
 #[test]
 fn slewing_bends_monotonic_clocks_too() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let crash = format!("service={}&scenario=custom&lease=30&renew=off", service.word());
         let end = |more: &str| {
             ended(

@@ -272,7 +272,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("No leader works", outcome.ending == Ending::Deadlock);
         claim("was down", has(&trace, |kind| kind == EventKind::OutageBegan));
         claim("keeps leading", outcome.waits.len() == 1);
-        claim("never expires", setup.params().lease.finite().is_none());
+        claim("never expires", setup.granted_lease().finite().is_none());
         assert_eq!(
             said.contains("cut short"),
             outcome.ending == Ending::CutShort,

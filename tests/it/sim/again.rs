@@ -1,6 +1,6 @@
 //! Clients that begin again when something has gone wrong.
 
-use crate::support::{A, B, ending, fates, linked};
+use crate::support::{A, B, PROMPT, ending, fates, linked};
 use lock_simulator::show::{Run, Story, verdict};
 use lock_simulator::sim::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
 
@@ -28,7 +28,7 @@ fn a_client_that_loses_its_session_while_it_waits_stands_in_the_queue_once_more(
 
 #[test]
 fn a_client_begins_again_at_most_twice_and_never_after_a_confirmed_write() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let link = format!("service={}&scenario=overrun&renew=off&again=on", service.word());
         assert_eq!(fresh_starts(&linked(&link)), 0, "{service:?}");
         assert_eq!(fresh_starts(&linked(&format!("{link}&check=on"))), 2, "{service:?}");

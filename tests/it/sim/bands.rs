@@ -1,6 +1,6 @@
 //! How a run ends, by the length of its pause.
 
-use crate::support::{millis, run, with_tokens, with_values};
+use crate::support::{PROMPT, PROMPT_QUEUES, millis, run, with_values};
 use OutcomeClass::{AtRisk, Corrupted, Protected, Safe};
 use lock_simulator::sim::{OutcomeClass, Params, Policy, Renewal, ServiceKind};
 
@@ -39,7 +39,7 @@ fn classes(bands: &[(u64, OutcomeClass)]) -> Vec<OutcomeClass> {
 
 #[test]
 fn a_pause_is_safe_then_a_risk_and_then_an_update_is_lost() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let any = bands(service, Policy::Any, false);
         assert_eq!(classes(&any), [Safe, AtRisk, Corrupted], "{service:?} {any:?}");
         // A has done its first quarter of a second when it stops at 0.33 s, and has another
@@ -50,7 +50,7 @@ fn a_pause_is_safe_then_a_risk_and_then_an_update_is_lost() {
 
 #[test]
 fn fencing_helps_once_b_has_written_and_with_marks_once_b_has_read() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let any = bands(service, Policy::Any, false);
         let fenced = bands(service, Policy::Fencing, false);
         assert_eq!(classes(&fenced), [Safe, AtRisk, Corrupted, Protected], "{service:?}");
@@ -68,7 +68,7 @@ fn fencing_helps_once_b_has_written_and_with_marks_once_b_has_read() {
 
 #[test]
 fn conditional_writes_never_lose_an_update() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let any = bands(service, Policy::Any, false);
         let conditional = bands(service, Policy::Conditional, false);
         // While A's late write comes before B's, it is accepted; B's then conflicts with it.

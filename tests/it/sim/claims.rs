@@ -1,13 +1,15 @@
 //! What the introduction to the subject claims, one claim after the other.
 
-use crate::support::{A, B, acquired, arrived, at, ending, fates, granted, linked, with_values};
+use crate::support::{
+    A, B, PROMPT, acquired, arrived, at, ending, fates, granted, linked, with_values,
+};
 use OutcomeClass::{Corrupted, Protected, Safe};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{ClientId, OutcomeClass, Policy, ServiceKind, SetupError};
 
 #[test]
 fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {
-    for service in ServiceKind::WORDS {
+    for service in PROMPT.iter().map(|it| it.word()) {
         let trace = linked(&format!("service={service}&lease=5&pause=8"));
         assert_eq!(ending(&trace), (Some(A), Corrupted), "{service}");
         assert_eq!(fates(&trace), [(B, true), (A, true)], "{service}");
@@ -64,7 +66,7 @@ fn one_clock_that_jumps_lets_two_clients_have_a_majority() {
 
 #[test]
 fn a_lease_of_a_dead_holder_ends_by_itself() {
-    for service in ServiceKind::WORDS {
+    for service in PROMPT.iter().map(|it| it.word()) {
         let trace = linked(&format!("service={service}&scenario=crash"));
         assert_eq!(ending(&trace), (Some(B), Safe), "{service}");
         assert!(acquired(&trace, B).0 >= at(5_000), "{service}");
@@ -73,7 +75,7 @@ fn a_lease_of_a_dead_holder_ends_by_itself() {
 
 #[test]
 fn a_check_right_before_the_write_or_a_write_stuck_in_the_network_ends_in_the_same_way() {
-    for service in ServiceKind::WORDS {
+    for service in PROMPT.iter().map(|it| it.word()) {
         for scenario in ["check-pause", "delay", "overrun&renew=off"] {
             let trace = linked(&format!("service={service}&scenario={scenario}"));
             assert_eq!(ending(&trace), (Some(A), Corrupted), "{service} {scenario}");
@@ -83,7 +85,7 @@ fn a_check_right_before_the_write_or_a_write_stuck_in_the_network_ends_in_the_sa
 
 #[test]
 fn a_storage_that_compares_versions_needs_no_token() {
-    for service in ServiceKind::WORDS {
+    for service in PROMPT.iter().map(|it| it.word()) {
         let trace = linked(&format!("service={service}&storage=conditional"));
         assert_eq!(ending(&trace), (Some(B), Protected), "{service}");
     }

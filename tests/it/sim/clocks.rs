@@ -1,8 +1,8 @@
 //! Clocks that are set, at once and little by little, and leases to the microsecond.
 
 use crate::support::{
-    A, B, acquired, at, ended, ending, fates, has, linked, millis, run, seconds, when, with_tokens,
-    with_values,
+    A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, has, linked, millis, run, seconds,
+    when, with_tokens, with_values,
 };
 use lock_simulator::sim::{
     Duration, Ended, EventKind, GaveUp, OutcomeClass, Params, Ppm, Scenario, ServiceKind, Trace,
@@ -120,7 +120,7 @@ fn a_client_of_redis_whose_clock_is_set_back_thinks_that_its_old_lease_is_valid(
         // The service is not at fault: it has not promised the lock to two clients at once.
         assert_eq!(wrong.outcome.lease_overlap, Duration::ZERO, "{service:?}");
     }
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let trace = linked(&link(service.word(), ",back:A:work:10"));
         assert_eq!(looks(&trace), Some(false), "{service:?} goes by a monotonic clock");
     }

@@ -1,7 +1,9 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `explore/worst_cases.rs` has their times.
 
+use lock_simulator::explore::table::{best_check, column, rows};
 use lock_simulator::link::Query;
 use lock_simulator::show::scenarios::with_service;
+use lock_simulator::show::words::class_name;
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck,
 };
@@ -11,8 +13,8 @@ use lock_simulator::sim::{
 
 use super::production::remedy;
 use crate::support::{
-    A, B, acquired, any_setups, at, ended, ending, fates, has, link, linked, said, sample, seconds,
-    when,
+    A, B, acquired, any_setups, at, ended, ending, fates, has, link, linked, run, said, sample,
+    seconds, when,
 };
 
 fn elected(link: &str) -> Trace {
@@ -170,4 +172,26 @@ fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_
     let tour =
         ServiceKind::ALL.iter().rev().fold(Params::default(), |run, &it| with_service(&run, it));
     assert_eq!(tour, Params::default());
+}
+
+#[test]
+fn with_its_usual_lengths_each_service_ends_each_scenario_as_its_row_says() {
+    for (service, row) in [
+        (ServiceKind::Kubernetes, "fine lost lost fine lost fine lost fine fine"),
+        (ServiceKind::Postgres, "fine fine fine fine fine fine fine fine lost"),
+        (ServiceKind::ShedLock, "fine lost lost lost lost fine lost lost lost"),
+        (ServiceKind::Consul, "fine lost lost fine lost fine lost fine fine"),
+    ] {
+        let lock = column(&Params::default(), service);
+        let classes = |storage| {
+            rows(lock.workload)
+                .map(move |scenario| run(Params { scenario, storage, ..lock }).outcome.class())
+        };
+        assert_eq!(
+            classes(Policy::Any).map(class_name).collect::<Vec<_>>().join(" "),
+            row,
+            "{service:?}"
+        );
+        assert!(classes(best_check(&lock)).all(|class| class >= Protected), "{service:?}");
+    }
 }

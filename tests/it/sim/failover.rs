@@ -1,8 +1,8 @@
 //! What becomes of a lock when the service loses its leader or its primary.
 
 use crate::support::{
-    A, B, acquired, at, ended, ending, fates, first, granted, has, linked, millis, overlap, run,
-    said, seconds, spans_of, with_tokens,
+    A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, has, linked, millis,
+    overlap, run, said, seconds, spans_of, with_tokens,
 };
 use lock_simulator::sim::{
     Ended, EventKind, OutcomeClass, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
@@ -33,7 +33,7 @@ fn a_failover_lengthens_the_lease_of_a_client_that_has_crashed() {
 
 #[test]
 fn without_a_leader_nobody_is_answered_and_no_lease_ends() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let word = service.word();
         // The lease of A would end while there is no leader.
         let trace = linked(&format!(
@@ -54,7 +54,7 @@ fn without_a_leader_nobody_is_answered_and_no_lease_ends() {
 
 #[test]
 fn what_was_asked_without_a_leader_is_answered_by_the_next_one() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let trace = run(Params { service, scenario: Scenario::Failover, ..Params::default() });
         // A is done with its work before there is a new leader, and its release waits for that. A
         // client of ZooKeeper has to connect again, which takes up to a second more.

@@ -2,8 +2,8 @@
 //! waiter that has lost its session.
 
 use crate::support::{
-    A, B, acquired, at, c, ended, ending, fates, first, granted, has, linked, overlap, said,
-    spans_of, when, with_tokens,
+    A, B, PROMPT, PROMPT_QUEUES, acquired, at, c, ended, ending, fates, first, granted, has,
+    linked, overlap, said, spans_of, when, with_tokens,
 };
 use lock_simulator::sim::{
     ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
@@ -19,7 +19,7 @@ fn late_release(service: ServiceKind, more: &str) -> Trace {
 
 #[test]
 fn a_release_after_the_lease_is_over_never_frees_the_lock_of_the_next_holder() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let trace = late_release(service, "");
         let late = when(&trace, A, EventKind::Releasing);
         let next = spans_of(&trace, SpanKind::Truth)
@@ -92,7 +92,7 @@ fn forgotten_waiter(service: ServiceKind, more: &str) -> Trace {
 
 #[test]
 fn a_waiter_that_is_stopped_until_its_own_session_ends_does_not_get_the_lock() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let trace = forgotten_waiter(service, "");
         let why = Ended::Expired;
         let gone = first(&trace, |event| event.kind == EventKind::WaiterGone { client: B, why });
@@ -105,7 +105,7 @@ fn a_waiter_that_is_stopped_until_its_own_session_ends_does_not_get_the_lock() {
 
 #[test]
 fn a_waiter_that_has_lost_its_session_does_not_get_the_lock_even_if_it_is_free() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let trace =
             linked(&format!("service={}&scenario=custom&faults=pause:B:0.3:10", service.word()));
         // B's turn came while it was stopped, and went by.
@@ -154,7 +154,7 @@ fn two_holders_by_the_fault_of_the_service_are_told_apart_from_one_that_outlived
         assert!(!trace.outcome.lease_overlap.is_zero(), "{link}");
         assert!(said.contains("A and B had the lock at once"), "{link}: {said}");
     }
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
             let trace = linked(&format!("service={}&scenario={scenario}", service.word()));
             let said = said(&trace);

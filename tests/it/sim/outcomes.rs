@@ -1,8 +1,8 @@
 //! How every scenario has to end, for each service and storage policy.
 
 use crate::support::{
-    A, B, acquired, at, ended, ending, fates, first, granted, millis, run, seconds,
-    services_and_policies, with_tokens, with_values, writes,
+    A, B, PROMPT, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, millis, run,
+    seconds, services_and_policies, with_tokens, writes,
 };
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, Judge, Node, Observer as _, Outcome, OutcomeClass,
@@ -33,6 +33,8 @@ fn expected(
         (Outage, _) if matches!(service, ServiceKind::Etcd | ServiceKind::ZooKeeper) => {
             (Some(A), OutcomeClass::Stuck)
         }
+        // That check assumes a synchronous replica.
+        (Failover, Policy::Transaction) => (Some(B), OutcomeClass::Safe),
         (Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
         // Their libraries renew the lease while A works, so B waits.
         (Overrun, _) if with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),
@@ -46,7 +48,9 @@ fn expected(
         // Two clients rely on the lock at once. With conditional writes, the first to write wins.
         // With lock values, B wins, because it is the last to leave its value.
         (ClockJump | Failover | Revoke, Policy::Conditional) => (Some(A), OutcomeClass::Protected),
-        (ClockJump | Failover | Revoke, Policy::Value) => (Some(B), OutcomeClass::Protected),
+        (ClockJump | Failover | Revoke, Policy::Value | Policy::Transaction) => {
+            (Some(B), OutcomeClass::Protected)
+        }
         (ClockJump | Failover | Revoke, _) => (Some(B), OutcomeClass::Corrupted),
     }
 }
@@ -54,7 +58,7 @@ fn expected(
 #[test]
 fn every_service_scenario_and_policy_ends_as_the_table_says() {
     let mut runs = 0;
-    for base in services_and_policies() {
+    for base in services_and_policies().filter(|it| PROMPT.contains(&it.service)) {
         for &scenario in Scenario::ALL {
             let params = Params { scenario, ..base };
             let trace = run(params);
@@ -67,16 +71,17 @@ fn every_service_scenario_and_policy_ends_as_the_table_says() {
             runs += 1;
         }
     }
-    assert_eq!(runs, 5 * 3 * 15, "every service has three policies");
+    assert_eq!(runs, 6 * 3 * 15, "every service has three policies");
 }
 
 #[test]
 fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
-    for base in services_and_policies() {
+    for base in services_and_policies().filter(|it| PROMPT.contains(&it.service)) {
         for &scenario in Scenario::ALL {
             let outcome = run(Params { scenario, ..base }).outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
-                && with_values().contains(&base.service);
+                && !base.has_tokens()
+                && (scenario, base.storage) != (Scenario::Failover, Policy::Transaction);
             assert_eq!(
                 !outcome.lease_overlap.is_zero(),
                 services_fault || scenario == Scenario::Revoke,
@@ -132,7 +137,7 @@ fn a_has_token_33_and_b_34_and_both_send_them_along() {
 
 #[test]
 fn without_fencing_the_paused_client_overwrites_what_the_next_holder_wrote() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let trace = run(Params { service, ..Params::default() });
         assert_eq!(fates(&trace), [(B, true), (A, true)], "{service:?}");
         let lease_over = ended(&trace, A, Ended::Expired);
@@ -161,7 +166,7 @@ fn paused(event: &Event) -> bool {
 
 #[test]
 fn with_fencing_the_write_with_33_is_refused_because_34_was_seen() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let trace = run(Params { service, storage: Policy::Fencing, ..Params::default() });
         assert_eq!(fates(&trace), [(B, true), (A, false)], "{service:?}");
         let refusal = trace.events.iter().find_map(|event| match event.kind {
@@ -178,7 +183,7 @@ fn with_fencing_the_write_with_33_is_refused_because_34_was_seen() {
 
 #[test]
 fn fencing_does_not_shorten_the_overlap_of_what_clients_believe() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         let overlap =
             |storage| run(Params { service, storage, ..Params::default() }).outcome.belief_overlap;
         assert!(!overlap(Policy::Any).is_zero(), "{service:?}");
@@ -188,7 +193,7 @@ fn fencing_does_not_shorten_the_overlap_of_what_clients_believe() {
 
 #[test]
 fn a_check_right_before_the_write_does_not_help_against_a_pause_after_it() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let trace = run(Params { service, scenario: Scenario::CheckPause, ..Params::default() });
         let checked = first(&trace, |event| event.kind == EventKind::Checked { good: true });
         assert_eq!(checked, first(&trace, paused), "{service:?}: the pause comes right after it");
@@ -203,7 +208,7 @@ fn a_check_right_before_the_write_does_not_help_against_a_pause_after_it() {
 
 #[test]
 fn a_check_after_the_pause_and_obeying_the_lease_both_stop_the_late_write() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         for (check, obey) in [(true, false), (false, true)] {
             let trace =
                 run(Params { service, check, abort_on_lease_loss: obey, ..Params::default() });
@@ -217,7 +222,7 @@ fn a_check_after_the_pause_and_obeying_the_lease_both_stop_the_late_write() {
 
 #[test]
 fn a_delayed_write_is_sent_in_time_and_arrives_late() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let trace = run(Params { service, scenario: Scenario::Delay, ..Params::default() });
         let (write, _) = writes(&trace)[1];
         assert_eq!(write.client, A, "{service:?}");

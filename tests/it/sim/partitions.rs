@@ -1,8 +1,8 @@
 //! Cuts between clients and servers, and how a client finds out that it is out of touch.
 
 use crate::support::{
-    A, B, acquired, at, ended, ending, fates, first, granted, has, linked, millis, overlap,
-    seconds, spans_of, when, with_tokens,
+    A, B, PROMPT, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, has, linked,
+    millis, overlap, seconds, spans_of, when, with_tokens,
 };
 use lock_simulator::sim::{
     Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
@@ -104,7 +104,7 @@ fn without_renewal_no_library_finds_out_anything() {
 
 #[test]
 fn a_holder_that_is_cut_off_loses_its_lock_though_it_renews_and_its_write_is_late() {
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let trace = linked(&format!("service={}&scenario=partition", service.word()));
         assert!(cut_off(&trace) < at(1_000), "{service:?}");
         assert_eq!(fates(&trace), [(B, true), (A, true)], "{service:?}");
@@ -133,7 +133,7 @@ fn a_request_that_is_lost_is_repeated_until_it_is_answered() {
 
 #[test]
 fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         // The service has given the lock to A at 0.02 s, and A hears of it at 3.54 s.
         let trace = linked(&format!(
             "service={}&scenario=custom&faults=cut:A-service:0.03:3,crash:A:acquired",
@@ -151,7 +151,7 @@ fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on
 
 #[test]
 fn a_waiter_that_was_cut_off_while_its_turn_came_still_gets_the_lock() {
-    for &service in with_tokens() {
+    for &service in PROMPT_QUEUES {
         // However short the cut, and whether a renewal is lost in it or not.
         for (start, length) in [("0.645", "0.05"), ("0.64", "0.021"), ("0.5", "2.2"), ("0.3", "4")]
         {

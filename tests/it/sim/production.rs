@@ -1,7 +1,7 @@
 //! Cases from public reports: work that is done twice, not done, or given up.
 
 use lock_simulator::link::Query;
-use lock_simulator::show::scenarios::Entry;
+use lock_simulator::show::scenarios::{Entry, with_lengths_of};
 use lock_simulator::show::{Action, Run, next, words};
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
@@ -12,7 +12,7 @@ use lock_simulator::sim::{
 };
 
 use crate::support::{
-    A, B, acquired, at, has, link, linked, run, said, sample, seconds, workload_setups,
+    A, B, PROMPT, acquired, at, has, link, linked, run, said, sample, seconds, workload_setups,
 };
 
 fn job(link: &str) -> Trace {
@@ -105,7 +105,7 @@ fn a_holder_whose_session_is_killed_works_on_beside_the_next_one() {
 
 #[test]
 fn an_ordinary_takeover_is_safe_and_a_release_at_shutdown_makes_it_quick() {
-    for service in ServiceKind::WORDS {
+    for service in PROMPT.iter().map(|it| it.word()) {
         let with = |rest| linked(&format!("service={service}&workload=leader&scenario={rest}"));
         for (rest, is_quick) in [("crash", false), ("stop", true), ("stop&shutdown=keep", false)] {
             let trace = with(rest);
@@ -160,7 +160,7 @@ fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
 #[test]
 fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
     for &service in ServiceKind::ALL {
-        let first = Params { service, ..Params::default() };
+        let first = with_lengths_of(&Params::default(), service);
         for entry in [Workload::Cron, Workload::Leader]
             .into_iter()
             .flat_map(|it| Entry::group(it, Entry::of(&first)))

@@ -1,7 +1,7 @@
 //! The special rules of each lock service.
 
 use crate::support::{
-    A, B, acquired, at, ended, fates, first, granted, millis, run, seconds, with_tokens,
+    A, B, PROMPT, acquired, at, ended, fates, first, granted, millis, run, seconds, with_tokens,
     with_values, writes,
 };
 use lock_simulator::sim::{
@@ -207,7 +207,7 @@ fn a_client_that_hears_too_late_that_redis_gave_it_the_key_gives_it_back() {
 #[test]
 fn a_holder_has_one_renewal_under_way_at_a_time_even_on_a_slow_network() {
     let (renew, work, latency) = (Renewal::On, seconds(75), millis(1_570));
-    for &service in ServiceKind::ALL {
+    for &service in PROMPT {
         let params = Params { service, renew, work, latency, ..Params::default() };
         let trace = run(Params { scenario: Scenario::Normal, ..params });
         for client in [A, B] {

@@ -69,6 +69,19 @@ pub fn with_tokens() -> &'static [ServiceKind] {
     &FOUND
 }
 
+/// The services that end a lease of 5 s by themselves, in time for the default freeze of 8 s.
+/// `sim/everyday_locks.rs` has the examples for the others.
+pub const PROMPT: &[ServiceKind] = &[
+    ServiceKind::Etcd,
+    ServiceKind::ZooKeeper,
+    ServiceKind::Chubby,
+    ServiceKind::Redis,
+    ServiceKind::Redlock,
+    ServiceKind::ShedLock,
+];
+/// Those of them that keep a queue of sessions.
+pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
+
 /// The services whose clients hold the lock under a random value.
 pub fn with_values() -> &'static [ServiceKind] {
     static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(Params::has_values));

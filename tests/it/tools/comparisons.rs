@@ -261,12 +261,12 @@ fn no_link_is_longer_than_2_400_characters() {
 }
 
 #[test]
-fn the_list_of_controls_of_a_figure_adds_no_more_than_500_characters() {
+fn the_list_of_controls_of_a_figure_adds_no_more_than_600_characters() {
     let query = longest_query(ServiceKind::Redlock, Policy::Any);
     let link = query.print();
     assert_eq!(Query::parse(&link).0.print(), link);
     let list = query.view.controls.print().len();
-    assert!((300..=500).contains(&list), "{list}");
+    assert!((300..=600).contains(&list), "{list}");
 }
 
 #[test]
