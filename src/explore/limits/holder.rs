@@ -98,6 +98,9 @@ impl Holder {
         // Jitter can also move a write that stops the renewals to just before the next one.
         let is_blocked = !lock.jitter.is_zero() && setup(run).job(A).blocks_on_write;
         let blocked = if is_blocked { run.latency * 2 } else { Duration::ZERO };
+        // A lease that began sooner can end just before the last try in an outage.
+        let may_miss_try = disruption == Disruption::Outage && !lock.jitter.is_zero();
+        let last_try = if may_miss_try { setup(run).renewal_timeout() } else { Duration::ZERO };
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
             Protocol::Sessions(rules) if disruption == Disruption::Outage => {
@@ -110,7 +113,7 @@ impl Holder {
         };
         Holder {
             runs,
-            margin: lock.jitter * 2 + blocked + reconnect + excess_delay(lock),
+            margin: lock.jitter * 2 + blocked + last_try + reconnect + excess_delay(lock),
             disruption,
         }
     }

@@ -30,6 +30,13 @@ fn answer_timeout(usual: Duration, setup: &Setup) -> Duration {
     usual.max((setup.params().latency + setup.params().jitter) * 5 / 2)
 }
 
+impl Setup {
+    /// How long a client waits for the answer to a renewal before it repeats it.
+    pub(crate) fn renewal_timeout(&self) -> Duration {
+        answer_timeout(ANSWER_TIMEOUT, self)
+    }
+}
+
 /// How often a client begins again at the most.
 const MAX_RESTARTS: u8 = 2;
 

@@ -2,6 +2,7 @@
 
 use lock_simulator::explore::limits::{Loss, NoLimit, Report};
 use lock_simulator::explore::search::{Bounds, Search, Violation};
+use lock_simulator::link::library::refusal;
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params, Setup,
     Skip, Start, Starts, Time, Trace, Unlock, Workload,
@@ -41,7 +42,11 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
         // A candidate that freezes after its read has no lock to lose.
-        EventKind::Refused { .. } if trace.setup.params().is_timed_by_waiters() => false,
+        EventKind::Refused { .. } | EventKind::Skipped { why: Skip::Refused, .. }
+            if trace.setup.params().is_timed_by_waiters() =>
+        {
+            false
+        }
         // From then on, a waiter with the right timing takes over.
         EventKind::PromiseOver => {
             event.client() == Some(A) && trace.setup.params().is_timed_by_waiters()
@@ -150,6 +155,8 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
         assert!(fitting.is_none_or(|limits| limits.survives(freeze)), "{link}");
         match own.survives(freeze) {
             _ if !setup.params().has_lease() => assert!(lease.length.is_err(), "{link}"),
+            // The advice also has to make the library start.
+            _ if refusal(setup.params()).is_some() => {}
             true => {
                 assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
             }

@@ -20,7 +20,6 @@ fn assert_agree(link: &str, kinds: Kinds, most: u8) {
 
 fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
     let link = Query::from(base).print();
-    eprintln!("TIMING {link}");
     let setup = Setup::new(base).expect("the base is possible");
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
     for bad in Violation::ALL.iter().copied() {

@@ -35,6 +35,8 @@ fn expected(
         }
         // That check assumes a synchronous replica.
         (Failover, Policy::Transaction) => (Some(B), OutcomeClass::Safe),
+        // The write waits for the database, and its lease ends meanwhile.
+        (Outage, Policy::Transaction) => (Some(B), OutcomeClass::Protected),
         (Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
         // Their libraries renew the lease while A works, so B waits.
         (Overrun, _) if with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),

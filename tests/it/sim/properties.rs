@@ -97,7 +97,9 @@ proptest! {
             })
         };
         let early = trace.end < Time::ZERO + crate::support::seconds(600);
-        if early {
+        // A lock that is stranded in a pool ends the run too.
+        let is_stranded = setup.params().is_pooled() && !trace.outcome.waiting.is_empty();
+        if early && !is_stranded {
             prop_assert!(setup.clients().all(over), "ended at {}", trace.end);
         }
         for client in &trace.outcome.waiting {

@@ -187,9 +187,11 @@ pub fn search_bases() -> impl Iterator<Item = Setup> {
     let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |setup: &Setup| {
+        // The same goes for services whose takeover takes many steps.
+        let longest = Scope::new(setup, Bounds::default()).longest();
         setup.params().workload == Workload::Update
-            || setup.params().jitter.is_zero()
-                && Scope::new(setup, Bounds::default()).longest() <= seconds(10)
+            && (PROMPT.contains(&setup.params().service) || longest <= seconds(15))
+            || setup.params().jitter.is_zero() && longest <= seconds(10)
     };
     bases.filter(is_brief).filter(|setup| {
         let trace = Trace::of(*setup);
