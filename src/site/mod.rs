@@ -14,6 +14,7 @@ mod reference;
 mod render;
 mod social;
 mod stills;
+mod symptoms;
 
 pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
@@ -23,6 +24,7 @@ pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 pub use presets::presets;
 pub use social::bitmaps;
 pub use stills::files_of_presets;
+pub use symptoms::{SYMPTOMS, Symptom};
 
 use std::path::Path;
 use std::{fs, io};
@@ -46,9 +48,15 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let cases: Vec<_> = serde_json::from_slice(&fs::read(root.join("conformance/clients.json"))?)?;
     let pages = [
         ("first-screen", Owner::new().with(app::first_screen)),
+<<<<<<< HEAD
         ("conformance", conformance(&results, &cases)),
         ("tried", tried(&results, &cases)),
         ("incidents", render(&incidents::Incidents)),
+=======
+        ("conformance", conformance(&results)),
+        ("tried", tried(&results)),
+        ("incidents", render(&symptoms::Symptoms)),
+>>>>>>> issue29
         ("embedding", guide()),
     ];
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))

@@ -45,7 +45,8 @@ impl Onset {
         self.with(Disruption::Freeze, length)
     }
 
-    fn with(self, disruption: Disruption, length: Duration) -> Params {
+    /// The run with a fault of this length.
+    pub fn with(self, disruption: Disruption, length: Duration) -> Params {
         let fault =
             Fault { start: self.start, kind: disruption.lasting(length.min(*limits::FAULT.end())) };
         if length.is_zero() { self.run } else { with_fault(self.run, fault) }
@@ -70,6 +71,8 @@ impl Holder {
         // Neither fault touches the storage, so a leader's many writes would only add steps.
         if run.workload == Workload::Leader {
             (run.work, run.pause) = (run.finite_lease(), run.finite_lease());
+            // One that checks before each of them sees every lapse of its lease.
+            run.abort_on_lease_loss |= setup(run).job(A).check;
         }
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.
@@ -95,6 +98,9 @@ impl Holder {
         // Jitter can also move a write that stops the renewals to just before the next one.
         let is_blocked = !lock.jitter.is_zero() && setup(run).job(A).blocks_on_write;
         let blocked = if is_blocked { run.latency * 2 } else { Duration::ZERO };
+        // A lease that began sooner can end just before the last try in an outage.
+        let may_miss_try = disruption == Disruption::Outage && !lock.jitter.is_zero();
+        let last_try = if may_miss_try { setup(run).renewal_timeout() } else { Duration::ZERO };
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
             Protocol::Sessions(rules) if disruption == Disruption::Outage => {
@@ -107,7 +113,7 @@ impl Holder {
         };
         Holder {
             runs,
-            margin: lock.jitter * 2 + blocked + reconnect + excess_delay(lock),
+            margin: lock.jitter * 2 + blocked + last_try + reconnect + excess_delay(lock),
             disruption,
         }
     }

@@ -41,7 +41,7 @@ impl Setting {
     /// Its value in a run. `None`: it makes no difference there.
     pub fn of(self, params: &Params) -> Option<Duration> {
         match self {
-            Setting::Lease => params.lease.finite(),
+            Setting::Lease => params.lease.finite().filter(|_| params.has_lease()),
             Setting::Pause if (PAUSE.matters)(params) => Some(params.pause),
             Setting::Pause => first_length(params).map(|(_, length)| length),
             Setting::Work => Some(params.work),
@@ -103,7 +103,9 @@ impl Setting {
         let step = match far < most {
             true => round_up(far / parts),
             false => {
-                let divides = |step: Duration| most.as_micros().is_multiple_of(step.as_micros());
+                let divides = |step: Duration| {
+                    most.as_micros().is_multiple_of(step.as_micros()) && step * parts >= most
+                };
                 (1..=parts)
                     .rev()
                     .map(|parts| Duration::from_millis((most / parts).as_millis()))

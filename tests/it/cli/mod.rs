@@ -58,7 +58,11 @@ fn each_limit_has_a_witness_and_a_number_or_a_reason() {
         let witness = usual[key]["witness"].as_str().expect("a link");
         assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
     }
-    let slow = json("limits", &["service=redis&work=300&latency=5000"]);
+    assert_eq!(
+        json("limits", &["workload=leader&lease=30&deadline=10"])["outage"]["us"],
+        9_500_000
+    );
+    let slow = json("limits", &["service=redis&work=48h&latency=5000"]);
     for (key, why) in [("freeze", "impossible"), ("takeover", "unbounded"), ("lease", "impossible")]
     {
         assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &why.into()));

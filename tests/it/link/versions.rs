@@ -37,8 +37,20 @@ const LINKS: &[&str] = &[
     "t=3.5&theme=dark&controls=pause,service:locked,steps&quiz=holder~5",
     "compare=storage:fencing",
     "ask=map:lease.work",
+    "service=kubernetes&workload=leader&scenario=crash&lease=15&unlucky=on",
+    "service=postgres&pool=transaction&keepalive=30",
+    "service=shedlock&dbtime=on&storage=transaction",
+    "service=consul&lease=15&pause=60",
     "present=on",
     "exercise=7&service=redis&scenario=normal&impossible=on",
+    "library=client-go",
+    "library=shedlock",
+    "library=redisson",
+    "library=redis-py",
+    "library=node-redlock",
+    "library=redsync",
+    "library=laravel",
+    "library=curator",
 ];
 
 /// What a link means: each key that is not at its default, and how the run ends. For the empty

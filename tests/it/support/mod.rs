@@ -69,6 +69,19 @@ pub fn with_tokens() -> &'static [ServiceKind] {
     &FOUND
 }
 
+/// The services that end a lease of 5 s by themselves, in time for the default freeze of 8 s.
+/// `sim/everyday_locks.rs` has the examples for the others.
+pub const PROMPT: &[ServiceKind] = &[
+    ServiceKind::Etcd,
+    ServiceKind::ZooKeeper,
+    ServiceKind::Chubby,
+    ServiceKind::Redis,
+    ServiceKind::Redlock,
+    ServiceKind::ShedLock,
+];
+/// Those of them that keep a queue of sessions.
+pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
+
 /// The services whose clients hold the lock under a random value.
 pub fn with_values() -> &'static [ServiceKind] {
     static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(Params::has_values));
@@ -174,9 +187,11 @@ pub fn search_bases() -> impl Iterator<Item = Setup> {
     let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |setup: &Setup| {
+        // The same goes for services whose takeover takes many steps.
+        let longest = Scope::new(setup, Bounds::default()).longest();
         setup.params().workload == Workload::Update
-            || setup.params().jitter.is_zero()
-                && Scope::new(setup, Bounds::default()).longest() <= seconds(10)
+            && (PROMPT.contains(&setup.params().service) || longest <= seconds(15))
+            || setup.params().jitter.is_zero() && longest <= seconds(10)
     };
     bases.filter(is_brief).filter(|setup| {
         let trace = Trace::of(*setup);

@@ -1,0 +1,54 @@
+// Scheduled jobs and leaders: their stories, remedies, options and questions.
+
+import { expect, test, type Page } from "@playwright/test";
+import { axe, complaints, open, says, scrollsSideways } from "../simulator";
+
+test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
+
+const scenarios = (page: Page) => page.locator("#simulator").getByLabel("What happens");
+
+for (const [entry, harm, button, result] of [
+  ["cron:late", "The e-mail is sent twice.", "Send it once", "Each e-mail arrives once."],
+  ["cron:crash", /The job did not run for 24\sh/, "Miss fewer jobs", "The job did not run for 10 min."],
+  ["leader:hang", "No leader works any more.", "Get the work going", /No leader for/],
+  ["leader:outage", "A gave up, though it was healthy.", "Ride out this outage", "A keeps leading."],
+] as const) {
+  test(`the story ${entry} shows its harm, and the next button helps`, async ({ page }) => {
+    const heard = complaints(page);
+    await open(page);
+    await scenarios(page).selectOption(entry);
+    await expect(says(page)).toHaveText(harm);
+    expect(await scrollsSideways(page)).toBe(false);
+    await page.getByRole("button", { name: button }).click();
+    await expect(says(page)).toHaveText(result);
+    expect(heard).toEqual([]);
+  });
+}
+
+test("the way back to the first story leaves no settings behind", async ({ page }) => {
+  await open(page);
+  for (const entry of ["cron:crash", "leader:outage", "pause"]) {
+    await scenarios(page).selectOption(entry);
+    await expect(scenarios(page)).toHaveValue(entry);
+  }
+  await expect(page).not.toHaveURL(/=/);
+});
+
+test("a field takes hours, and a lease of Redis can be none", async ({ page }) => {
+  await open(page, "service=redis&scenario=crash");
+  const lease = page.locator("#simulator .tale").getByLabel("How long the lease lasts");
+  await lease.fill("2 h");
+  await lease.press("Enter");
+  await expect(page).toHaveURL(/lease=2h/);
+  await expect(page.locator("#simulator")).toContainText("B had to wait for 2 h.");
+  await lease.fill("none");
+  await lease.press("Enter");
+  await expect(says(page)).toHaveText("B never gets the lock.");
+});
+
+test("a question about a scheduled job asks for its e-mail", async ({ page }) => {
+  await open(page, "workload=cron&scenario=late&quiz=stored");
+  await page.getByRole("button", { name: "More than once" }).click();
+  await expect(page.locator("#simulator")).toContainText("You were right.");
+  expect(await axe(page, "#simulator")).toEqual([]);
+});
