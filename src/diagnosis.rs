@@ -7,7 +7,10 @@ use std::cell::RefCell;
 
 use crate::link::faults::print_fault;
 use crate::link::{Key, Query, schema};
-use crate::sim::{ClientId, EventKind, Fact, Fault, Outcome, OutcomeClass, Setup, SpanKind, Trace};
+use crate::sim::{
+    ClientId, Duration, EventKind, Fact, Fault, FaultKind, Outcome, OutcomeClass, Setup, SpanKind,
+    Start, Trace, Workload, limits,
+};
 
 /// About how many events the search for one smallest set of causes may simulate.
 const BUDGET: usize = 300_000;
@@ -179,14 +182,33 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 /// The same run without some faults, and with the defaults of some settings.
 pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
     let mut query = Query::from(setup.as_custom());
-    let stays = |fault: &&Fault| !causes.contains(&Cause::Fault(**fault));
-    query.params.faults = query.params.faults.iter().filter(stays).collect();
+    let repeats = query.params.workload != Workload::Update;
+    let left = |fault: &Fault| match causes.contains(&Cause::Fault(*fault)) {
+        true => repeats.then(|| placeholder(*fault)),
+        false => Some(*fault),
+    };
+    query.params.faults =
+        query.params.faults.iter().filter_map(left).collect::<Vec<_>>().iter().collect();
     for cause in causes {
         if let Cause::Setting(key) = cause {
             (key.set)(&mut query, key.default());
         }
     }
     query.setup()
+}
+
+/// A fault without any effect, at the end of another one. A job or a leader runs until its last
+/// fault, and a fault must not be blamed just because the run is shorter without it.
+fn placeholder(Fault { start, kind }: Fault) -> Fault {
+    let start = match start {
+        Start::At(at) => Start::At((at + kind.length()).min(limits::LATEST)),
+        Start::After { client, anchor, offset } => Start::After {
+            client,
+            anchor,
+            offset: (offset + kind.length()).min(*limits::FAULT.end()),
+        },
+    };
+    Fault { start, kind: FaultKind::Outage { length: Duration::ZERO } }
 }
 
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier

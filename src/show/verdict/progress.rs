@@ -87,6 +87,7 @@ pub fn led(run: &Run) -> (String, String) {
             let why = end_of_work(first).unwrap_or_else(|| format!("{} lost the lock", first.id));
             format!("{why}, and {} took over.", last.id)
         }
+        _ if !run.idle.is_empty() => format!("{} stood still, and then went on.", first.id),
         Some(outage) => format!(
             "{} was down for {}, and {} went on.",
             service_name(run.setup().params().service),

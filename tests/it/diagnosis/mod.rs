@@ -94,3 +94,13 @@ fn without_all_suspects_every_usual_run_is_safe() {
         assert_eq!(Outcome::of(without(&setup, &suspects(&setup))).class(), OutcomeClass::Safe);
     }
 }
+
+#[test]
+fn a_fault_that_only_makes_a_run_longer_is_not_blamed() {
+    for seed in 0..10 {
+        let link = format!(
+            "service=redis&workload=cron&every=5&starts=0,0.7&jitter=300&seed={seed}&scenario=custom&faults=crash:B:30m"
+        );
+        assert!(!causes(&link).contains(&"crash:B:30m".into()), "{link}");
+    }
+}
