@@ -8,14 +8,14 @@ updates:
       cargo:
         patterns: ["*"]
   - package-ecosystem: npm
-    directories: [/xtask, /tests/browser]
+    directories: [/xtask, /tests/browser, /tests/hosts]
     schedule:
       interval: monthly
     groups:
       npm:
         patterns: ["*"]
   - package-ecosystem: pip
-    directories: [/tests/snippets]
+    directories: [/tests/snippets, /tests/hosts]
     schedule:
       interval: monthly
     groups:

@@ -33,6 +33,7 @@ jobs:
           cargo xtask browser -- --grep @smoke
         env:
           SITE_ADDRESS: ${{ steps.pages.outputs.base_url }}
+          NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
       - uses: actions/upload-pages-artifact@v5
         with:
           path: dist

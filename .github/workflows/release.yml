@@ -1,6 +1,7 @@
 name: Release
 
-# A tag such as v1.2.0 publishes the tested site as an archive, for people who host it themselves.
+# A tag such as v1.2.0 publishes the tested site as an archive, and the npm package if it has a name.
+# See docs/releasing.md.
 on:
   push:
     tags: ["v*"]
@@ -15,7 +16,12 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
+      - name: The tag is the version in Cargo.toml
+        run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: cargo xtask test --only lints,native,build,chromium
+        env:
+          NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
+          SITE_ADDRESS: ${{ vars.SITE_ADDRESS }}
       - run: tar --create --gzip --file site.tar.gz --directory dist .
       - uses: actions/upload-artifact@v6
         with:
@@ -35,3 +41,23 @@ jobs:
       - run: gh release create "$GITHUB_REF_NAME" site.tar.gz --repo "$GITHUB_REPOSITORY" --generate-notes
         env:
           GH_TOKEN: ${{ github.token }}
+
+  npm:
+    needs: site
+    if: vars.NPM_PACKAGE != ''
+    timeout-minutes: 10
+    runs-on: ubuntu-latest
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          name: site
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          registry-url: https://registry.npmjs.org
+      - run: tar --extract --file site.tar.gz ./lock-simulator.tgz
+      - run: npm publish ./lock-simulator.tgz --access public --provenance
+        env:
+          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}

@@ -58,7 +58,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - run: cargo xtask test --only build,chromium,hugo
+      - run: cargo xtask test --only build,chromium
       - uses: actions/upload-artifact@v6
         with:
           name: dist
@@ -85,6 +85,23 @@ jobs:
           path: dist
       # Firefox refuses to run as root in a home folder that belongs to another user.
       - run: HOME=/root cargo xtask test --only engines
+
+  hosts:
+    needs: chromium
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    container:
+      image: rust:1.95-bookworm
+      options: --init --ipc=host
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - uses: actions/download-artifact@v7
+        with:
+          name: dist
+          path: dist
+      - run: cargo xtask hosts
 
   # A clock jump writes into the memory of a server, so it needs SYS_PTRACE.
   servers:

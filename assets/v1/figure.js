@@ -1,43 +1,31 @@
-// Shows a usual run as a picture until somebody touches it, and tells the page around the figure how
-// high it is and what happens in it.
+// A figure: in an iframe, in an element's frame, or as a saved file. It takes commands from the page
+// around it, and tells that page how high it is and what happens in it.
+import init, { mount } from "../lock-simulator.js";
+import { showFailure, showWaiting, start, touched } from "../replay.js";
+import { still } from "./still.js";
+
 const root = document.documentElement;
 const place = document.getElementById("simulator");
+const isInElement = "element" in root.dataset || location.hash === "#element";
 
 const tell = (word, detail) => {
   if (parent !== window) parent.postMessage({ type: `lock-simulator:${word}`, ...detail }, "*");
 };
 
-// An element puts the run into the fragment: so all its figures are one page, which is downloaded once.
-// The program looks for the run in the query, where a sandbox may not let it be put.
-const [mark, asked] = location.hash.split("?");
-let isLeaving = false;
-try {
-  if (mark) history.replaceState(null, "", asked ? `?${asked}` : location.search || "./");
-} catch {
-  isLeaving = asked !== undefined;
-  if (isLeaving) location.replace(`?${asked}${mark}`);
-}
-// A page that gives the figure its height leaves it nothing to scroll.
-root.toggleAttribute("data-fit", mark === "#fit" && parent !== window);
-
-const query = new URLSearchParams(location.search);
-query.delete("embed");
-const theme = query.get("theme") ?? "auto";
-
-function paint(theme) {
-  if (theme === "light" || theme === "dark") root.dataset.theme = theme;
+// A frame cannot see whether the page around it is dark, so an element tells it.
+let hostTheme;
+function paint() {
+  const themes = [new URLSearchParams(place.dataset.figure).get("theme"), hostTheme];
+  const theme = themes.find((it) => it === "light" || it === "dark");
+  if (theme) root.dataset.theme = theme;
   dispatchEvent(new Event("lock-simulator:theme"));
 }
-paint(theme);
-// The page around the figure knows whether it is dark, which a frame cannot see.
-addEventListener("message", ({ source, data }) => {
-  if (source === parent && data?.type === "lock-simulator:theme" && theme === "auto") paint(data.theme);
-});
 
 let height;
 function measure() {
   const now = Math.ceil(root.getBoundingClientRect().height);
-  if (now !== height) tell("height", { height: (height = now) });
+  // A hidden slide has no size, and on paper the figure fits itself into its frame.
+  if (innerWidth && now !== height && !matchMedia("print").matches) tell("height", { height: (height = now) });
 }
 
 let told = {};
@@ -53,28 +41,85 @@ function look() {
   if (shown !== before.shown || headline !== before.headline) tell("change", { query: shown, headline });
 }
 
-// There are pictures of the usual runs, in which nothing else is given.
-const DRAWN = ["service", "scenario", "storage", "quiz", "theme"];
-const WITHOUT_TOKENS = ["redis", "redlock"];
+let loading;
+let isRunning = false;
 
-async function still() {
-  const { service = "etcd", scenario = "pause", storage = "any", quiz } = Object.fromEntries(query);
-  const name = [service, scenario, storage, quiz].filter((part) => part && part !== "any").join("-");
-  const isUsual = scenario !== "custom" && (storage === "any" || (storage === "fencing" && !WITHOUT_TOKENS.includes(service)));
-  if (!isUsual || ![...query.keys()].every((key) => DRAWN.includes(key)) || !/^[a-z-]+$/.test(name)) return "";
-  const response = await fetch(`stills/${name}.html`);
-  return response.ok ? response.text() : "";
+async function load() {
+  try {
+    // The panels below a figure have the styles of the page.
+    const [styles] = await Promise.all([fetch("../page.css"), init()]);
+    document.head.append(Object.assign(document.createElement("style"), { textContent: await styles.text() }));
+    await start(mount);
+    isRunning = true;
+  } catch (error) {
+    // While it waits, the picture is that of another run.
+    showFailure(error, place.matches(".waiting") ? "" : place.innerHTML);
+  }
+}
+const run = () => (loading ??= load());
+
+/** Passes a command to `src/app/commands.rs`. */
+async function command(name, argument = "") {
+  await run();
+  dispatchEvent(new CustomEvent("lock-simulator:command", { detail: `${name} ${argument}` }));
 }
 
-if (!isLeaving) {
-  // What can be opened below a figure has styles of its own.
-  if (query.has("controls"))
-    document.head.append(Object.assign(document.createElement("link"), { rel: "stylesheet", href: "../page.css" }));
-  place.innerHTML = (await still().catch(() => "")) || place.innerHTML;
-  const attributeFilter = ["data-shown", "data-headline", "data-answer"];
-  new MutationObserver(look).observe(place, { childList: true, subtree: true, attributeFilter });
-  new MutationObserver(look).observe(root, { attributeFilter: ["data-failed"] });
-  new ResizeObserver(measure).observe(root);
-  look();
-  await import("../start.js");
+async function show(query) {
+  if ("failed" in root.dataset) return location.reload();
+  place.dataset.figure = query;
+  paint();
+  if (isRunning) return command("show", query);
+  const figure = await still(query).catch(() => {});
+  if (isRunning || query !== place.dataset.figure) return;
+  if (figure) {
+    place.replaceChildren(figure);
+    place.classList.remove("waiting");
+  } else {
+    showWaiting();
+    run();
+  }
+}
+
+addEventListener("message", ({ source, data }) => {
+  if (source !== parent) return;
+  if (data?.type === "lock-simulator:theme") {
+    hostTheme = data.theme;
+    paint();
+  }
+  if (data?.type !== "lock-simulator:command" || !isInElement) return;
+  if (data.name === "show") show(String(data.argument));
+  // A static figure is paused and unchanged already.
+  else if (loading || !["pause", "reset"].includes(data.name)) command(data.name, data.argument);
+});
+
+// A deck has to get its keys also while the focus is in a figure.
+addEventListener("keydown", (event) => {
+  const { target, key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey } = event;
+  const isTyped = target.closest("input, select, textarea") && !(target.type === "text" && /^(Page|Escape)/.test(key));
+  const presses = target.closest("button, a, summary") && [" ", "Enter"].includes(key);
+  if (!isInElement || isTyped || presses || key === "Tab") return;
+  // The program's listener comes after this one.
+  setTimeout(() => event.defaultPrevented || tell("key", { key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey }));
+});
+
+// A page that gives the figure its height leaves it nothing to scroll.
+root.toggleAttribute("data-fit", parent !== window && (isInElement || location.hash === "#fit"));
+root.toggleAttribute("data-no-site", !document.baseURI.startsWith("http"));
+document.querySelector(".failure button").onclick = () => location.reload();
+
+const attributeFilter = ["data-shown", "data-headline", "data-answer"];
+new MutationObserver(look).observe(place, { childList: true, subtree: true, attributeFilter });
+new MutationObserver(look).observe(root, { attributeFilter: ["data-failed"] });
+new ResizeObserver(measure).observe(root);
+touched().then(run);
+
+if (isInElement) {
+  // An element's frame inherits the policy of its page. If that forbids WebAssembly, this throws; if
+  // it forbids our styles, there are none. Without a greeting, the element opens the site instead.
+  new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
+  if (document.styleSheets.length) tell("hello");
+} else {
+  const query = new URLSearchParams(document.querySelector("meta[name=run]")?.content ?? location.search);
+  query.delete("embed");
+  show(`${query}`);
 }

@@ -14,16 +14,21 @@ pub fn query_string() -> String {
     window().location().search().unwrap_or_default()
 }
 
-/// The whole address; nothing, while the first HTML is made.
+/// The whole address; nothing, while the first HTML is made. An element or a saved file has that of
+/// the site as its base.
 pub fn link() -> String {
     match cfg!(not(feature = "ssr")) {
-        true => window().location().href().unwrap_or_default(),
+        true => document().base_uri().ok().flatten().unwrap_or_default(),
         false => String::new(),
     }
 }
 
 /// Puts a query into the address, as a new step of the history or in the place of the last one.
 pub fn set_address(query: &str, is_step: bool) {
+    // The query would be added to the site's address, and not to that of this document.
+    if let Ok(Some(_)) = document().query_selector("base") {
+        return;
+    }
     let url = if query.is_empty() {
         window().location().pathname().unwrap_or_default()
     } else {

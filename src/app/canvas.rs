@@ -32,8 +32,9 @@ pub fn Canvas(page: Page) -> impl IntoView {
             paint(&canvas, (picture.width, picture.height), &picture.shapes, theme);
         };
         match is_printed.get() {
+            true if page.question().is_some() => paint(&page.sight.get().picture, Theme::Light),
             true => {
-                let width = if page.place == Place::Beside { page.width.get() } else { PAPER };
+                let width = if page.place == Place::Page { PAPER } else { page.width.get() };
                 paint(&page.scene.get().still(width), Theme::Light);
             }
             false => paint(&page.sight.get().picture, theme.get()),
@@ -65,11 +66,21 @@ pub fn theme() -> Signal<Theme> {
 /// Paints shapes as sharp as the screen is, on a canvas of some width and height in pixels.
 pub fn paint(
     canvas: &web_sys::HtmlCanvasElement,
-    (width, height): (f64, f64),
+    size: (f64, f64),
     shapes: &[Shape],
     theme: Theme,
 ) {
-    let ratio = window().device_pixel_ratio();
+    paint_scaled(canvas, size, shapes, theme, window().device_pixel_ratio());
+}
+
+/// The same, with `ratio` pixels of the canvas for each CSS pixel.
+pub fn paint_scaled(
+    canvas: &web_sys::HtmlCanvasElement,
+    (width, height): (f64, f64),
+    shapes: &[Shape],
+    theme: Theme,
+    ratio: f64,
+) {
     let pixels = |length: f64| (length * ratio).round().max(1.0) as u32;
     // A new size clears the canvas, and the same size does too.
     canvas.set_width(pixels(width));
@@ -87,13 +98,4 @@ pub fn paint(
         // A canvas that cannot be painted on is left empty: the words beside it say the same.
         let _ = show::paint(shapes, &|ink| ink.colour(theme), &mut backend);
     }
-}
-
-/// Whether a browser gives what was painted. Some give noise, so that nobody is known by their fonts.
-pub fn is_true(canvas: &web_sys::HtmlCanvasElement) -> bool {
-    let context = canvas.get_context("2d").ok().flatten();
-    let context = context.and_then(|it| it.dyn_into::<web_sys::CanvasRenderingContext2d>().ok());
-    // The corner of a poster is bare paper.
-    let corner = context.and_then(|it| it.get_image_data(1.0, 1.0, 2.0, 2.0).ok());
-    corner.is_some_and(|corner| corner.data().0.iter().all(|&value| value == 255))
 }

@@ -64,7 +64,7 @@ pub fn Caption(page: Page) -> impl IntoView {
             <button
                 data-id="next"
                 class=move || if is_at_rest() { "act" } else { "act skip" }
-                hidden=move || question().is_some()
+                hidden=move || question().is_some() || page.is_fixed() && is_at_rest()
                 on:click=move |_| act(page)
             >
                 <span>{does}</span>

@@ -1,19 +1,26 @@
-//! The snippet for other pages, with a preview.
+//! The figure for other pages, as a snippet or as one file, with a preview.
 
 use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen_futures::JsFuture;
 
 use super::browser;
+use super::download::{blob, download};
 use super::share::copy;
 use crate::link::Subject;
 use crate::link::{Query, ThemeChoice};
-use crate::tools::embed::{Choices, Form, Freedom, address, file, height, site, snippet};
+use crate::show::export::file_name;
+use crate::tools::embed::{
+    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
+};
+
+/// The name under which the site's owner publishes the npm package. See `docs/releasing.md`.
+const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");
 
 /// The colours that a figure can have.
-const THEMES: [(ThemeChoice, &str); 3] = [
-    (ThemeChoice::Auto, "like the page around it"),
-    (ThemeChoice::Light, "light"),
-    (ThemeChoice::Dark, "dark"),
-];
+const THEMES: [(ThemeChoice, &str); 3] =
+    [(ThemeChoice::Auto, "automatic"), (ThemeChoice::Light, "light"), (ThemeChoice::Dark, "dark")];
 
 /// What a figure can ask.
 const QUESTIONS: [(Option<Subject>, &str); 3] = [
@@ -25,29 +32,27 @@ const QUESTIONS: [(Option<Subject>, &str); 3] = [
 /// A snippet for the run that is shown, with a preview once it is opened.
 #[component]
 pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
-    let choices = RwSignal::new(Choices::new(Form::Iframe));
+    let choices = RwSignal::new(Choices::new(Host::Html));
     let is_open = RwSignal::new(false);
-    let own_site = || site(&browser::link()).to_string();
     let text = move || snippet(&own_site(), &shown.get(), &choices.get());
     // Another address in the same frame would be a step of the browser's history. So the address is
     // the frame's key, and each one gets a new frame.
     let preview = move || {
-        let (run, choices) = (shown.get(), choices.get());
-        is_open.get().then(|| (address("", &choices.query(&run)), height(&run)))
+        let query = choices.get().query(&shown.get());
+        is_open.get().then(|| (address("", &query), height(&query)))
     };
-    let needed = move || file(choices.get().form, &own_site());
+    let needed = move || file(&own_site(), &choices.get());
     view! {
         <details class="embedding" on:toggle=move |_| is_open.update(|open| *open = !*open)>
             <summary>"Put it into your own page"</summary>
-            <p class="share">
-                <textarea readonly rows="3" spellcheck="false" aria-label="Snippet" prop:value=text></textarea>
-                <button class="btn" on:click=move |_| copy(text(), says)>"Copy"</button>
-            </p>
             <div class="opts">
-                <Pick choices label="For " names=Form::ALL.map(Form::name).into() set=|it, at| it.form = Form::ALL[at] />
+                <Pick choices label="For " names=Host::WORDS.into() set=|it, at| it.host = Host::ALL[at] />
                 <Pick choices label="Readers can change " names=names(&Freedom::ALL) set=|it, at| it.freedom = Freedom::ALL[at].0 />
                 <Pick choices label="It asks readers " names=names(&QUESTIONS) set=|it, at| it.question = QUESTIONS[at].0 />
                 <Pick choices label="Colours " names=names(&THEMES) set=|it, at| it.theme = THEMES[at].0 />
+                {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
+                    <Pick choices label="Script from " names=vec!["this site", "npm, by jsDelivr"] set=|it, at| it.package = PACKAGE.filter(|_| at > 0) />
+                })}
                 <label class="opt">
                     "Title "
                     <input type="text" autocomplete="off" on:input:target=move |event| {
@@ -56,7 +61,11 @@ pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
                     } />
                 </label>
             </div>
-            <p class="small">{move || choices.get().form.about()} " " <a href="embedding.html">"All about embedding"</a></p>
+            <p class="share">
+                <textarea readonly rows="5" spellcheck="false" aria-label="Snippet" prop:value=text></textarea>
+                <button class="btn" on:click=move |_| copy(text(), says)>"Copy"</button>
+            </p>
+            <p class="small">{move || choices.get().host.hint()} " " <a href="embedding.html">"All about embedding"</a></p>
             {move || needed().map(|file| view! {
                 <label class="small">
                     {file.name}
@@ -67,7 +76,48 @@ pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
                 <div class="preview"><iframe src=address title="Preview" height=height></iframe></div>
             </For>
         </details>
+        <SingleFile shown choices says />
     }
+}
+
+/// Saves the figure as one HTML file.
+#[component]
+fn SingleFile(
+    shown: Signal<Query>,
+    choices: RwSignal<Choices>,
+    says: RwSignal<String>,
+) -> impl IntoView {
+    let save = move |_| {
+        let (run, choices) = (shown.get_untracked(), choices.get_untracked());
+        says.set("Loading the program …".into());
+        spawn_local(async move {
+            let file = (fetch_text("v1/single.html").await)
+                .and_then(|blank| single_file(&blank, &own_site(), &run, &choices))
+                .ok_or("v1/single.html could not be loaded from this site. Try again.")
+                .and_then(|html| blob(html.as_bytes(), "text/html"));
+            says.set(
+                file.map_or_else(Into::into, |file| download(&file_name(&run, "html"), &file)),
+            );
+        });
+    };
+    view! {
+        <p class="share">
+            <button class="btn" on:click=save>"Figure as one file (HTML)"</button>
+            <span class="small">"It plays without a network. Upload it to a course, or send it."</span>
+        </p>
+    }
+}
+
+async fn fetch_text(address: &str) -> Option<String> {
+    let response = JsFuture::from(window().fetch_with_str(address)).await.ok()?;
+    JsFuture::from(response.unchecked_into::<web_sys::Response>().text().ok()?)
+        .await
+        .ok()?
+        .as_string()
+}
+
+fn own_site() -> String {
+    site(&browser::link()).into()
 }
 
 fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {

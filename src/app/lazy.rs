@@ -11,6 +11,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
+use super::animation::Animation;
 use super::answers::Answers;
 use super::browser;
 use super::choose::Choose;
@@ -51,6 +52,7 @@ chunk!(also from run: |page| view! { <Also page /> });
 chunk!(compare from run: |page| view! { <Compare page /> });
 chunk!(faults from faults: |page| view! { <Faults page /> });
 chunk!(share from share: |page| view! { <Share page /> });
+chunk!(animation from animation: |page| view! { <Animation page /> });
 chunk!(answers from answers: |page| view! { <Answers page /> });
 chunk!(service_table from choose: |page| view! { <ServiceTable page /> });
 chunk!(choose from choose: |page| view! { <Choose page /> });
@@ -74,6 +76,8 @@ pub enum Chunk {
     Faults,
     /// What can be taken along.
     Share,
+    /// The encoder for the story as a GIF.
+    Animation,
     /// The questions about many runs.
     Answers,
     /// Every lock in every scenario.
@@ -94,6 +98,7 @@ impl Chunk {
             Chunk::Compare => Box::pin(async move { compare(place, page).await.is_ok() }),
             Chunk::Faults => Box::pin(async move { faults(place, page).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(place, page).await.is_ok() }),
+            Chunk::Animation => Box::pin(async move { animation(place, page).await.is_ok() }),
             Chunk::Answers => Box::pin(async move { answers(place, page).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(place, page).await.is_ok() })

@@ -3,6 +3,7 @@
 //! Components show what the pure functions of [`show`](crate::show) say, and hand on what a reader
 //! does to the `Page`. The same components make the first screen’s HTML in advance.
 
+mod animation;
 mod answers;
 mod background;
 mod below;
@@ -10,7 +11,9 @@ mod browser;
 mod canvas;
 mod caption;
 mod choose;
+mod commands;
 mod compare;
+mod download;
 mod embed;
 mod fault_lanes;
 mod faults;
@@ -40,6 +43,7 @@ use panels::{Also, FirstSteps, Panels};
 use sentence::Sentence;
 use stage::Stage;
 
+use crate::link::Query;
 use crate::show::{Place, Question};
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
@@ -69,6 +73,9 @@ pub(crate) fn Figure(
     query: String,
 ) -> impl IntoView {
     let page = open(&query, Place::Embedded);
+    commands::follow(page, query);
+    // Components look only once at the controls that they have.
+    let controls = Memo::new(move |_| page.query.get().view.controls);
     let headline = move || match page.question() {
         Some(_) => None,
         None => Some(page.scene.get().run.trace.outcome.class().word()),
@@ -78,16 +85,20 @@ pub(crate) fn Figure(
         let Question { subject, right, .. } = *asked.question;
         let given = asked.given?;
         let [answer, right] = [given, right].map(|answer| answer.word(subject));
-        let detail = json!({ "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
+        let run = Query::from(page.query.get().params).print();
+        let detail = json!({ "query": run, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
     // The script beside the figure tells the page around it.
     view! {
         <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer>
-            <Story page />
-            {panels::has_any(page).then(|| {
-                view! { <Panels page first=FirstSteps::default() /> }
-            })}
+            {move || {
+                controls.track();
+                view! {
+                    <Story page />
+                    {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
+                }
+            }}
         </div>
     }
 }
@@ -168,7 +179,7 @@ pub fn mount() {
     let (Some(place), query) = (find("#simulator"), browser::query_string()) else {
         return;
     };
-    if find(".embed").is_some() {
+    if let Some(query) = place.get_attribute("data-figure") {
         place.set_text_content(None);
         return mount_to(place.unchecked_into(), move || view! { <Figure query /> }).forget();
     }

@@ -74,7 +74,7 @@ pub fn Also(page: Page) -> impl IntoView {
     view! {
         <p>
             "Also: " <b>{settings}</b> ". "
-            <button class="txt line" on:click=move |_| reset(page)>"Undo"</button>
+            <button class="txt line" hidden=move || page.is_fixed() on:click=move |_| reset(page)>"Undo"</button>
         </p>
     }
 }

@@ -218,23 +218,34 @@ impl Page {
         Effect::new(move || self.count_changes(true));
         Effect::new(move || {
             let moved = window_event_listener(leptos::ev::popstate, move |_| {
-                let (query, notices) = Query::parse(&browser::query_string());
-                self.player.show_whole_run();
-                self.adjusted.set_value(None);
-                self.held.set(None);
-                self.before.set_value(Some(self.query.get_untracked().params));
-                if query.other().is_none() {
-                    // There is nothing left to compare.
-                    self.close(Panel::Compare);
-                }
-                self.query.set(query);
-                self.notices.set(notices.iter().map(ToString::to_string).collect());
-                self.ask();
-                self.show_moment();
+                self.load(&browser::query_string());
                 self.count_changes(false);
             });
             on_cleanup(move || moved.remove());
         });
+    }
+
+    /// Shows what a link says, with its question and its moment. The history stays as it is.
+    pub fn load(self, link: &str) {
+        let (query, notices) = Query::parse(link);
+        self.player.show_whole_run();
+        self.adjusted.set_value(None);
+        self.held.set(None);
+        self.before.set_value(Some(self.query.get_untracked().params));
+        if query.other().is_none() {
+            // There is nothing left to compare.
+            self.close(Panel::Compare);
+        }
+        self.query.set(query);
+        self.notices.set(notices.iter().map(ToString::to_string).collect());
+        self.ask();
+        self.show_moment();
+    }
+
+    /// Whether the author of a figure lets readers change nothing.
+    pub fn is_fixed(self) -> bool {
+        self.place == Place::Embedded
+            && self.query.get().view.controls == crate::link::Controls::NONE
     }
 
     /// Goes to the moment that the address names, if it names one.

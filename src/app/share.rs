@@ -2,30 +2,29 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
-use web_sys::js_sys::{Array, Promise, Reflect};
-use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, HtmlCanvasElement, Url};
+use web_sys::Blob;
+use web_sys::js_sys::Reflect;
 
+use super::download::{blob, download, png};
 use super::embed::Embed;
+use super::lazy::{Chunk, Lazy};
 use super::page::{Change, Page};
-use super::{browser, canvas};
+use super::{animation, browser};
 use crate::link::{Query, View};
 use crate::show::export;
-use crate::show::{self, Picture, Theme};
+use crate::show::{self, Place, Theme};
 use crate::sim::{Duration, Time};
 
 /// What is said where the page may not copy.
 const BY_HAND: &str = "The browser does not let the page copy. Select the text, and copy it.";
-
-/// For how long a file is kept for its download to begin.
-const KEPT: std::time::Duration = std::time::Duration::from_secs(60);
 
 /// The files that one can have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum File {
     Png,
     Svg,
+    Poster,
     Json,
     Log,
     ShiViz,
@@ -33,9 +32,10 @@ enum File {
 
 impl File {
     /// Each with the words on its button and the ending of its name.
-    const ALL: [(File, &str, &str); 5] = [
+    const ALL: [(File, &str, &str); 6] = [
         (File::Png, "Picture (PNG)", "png"),
         (File::Svg, "Picture (SVG)", "svg"),
+        (File::Poster, "Picture with steps (SVG)", "steps.svg"),
         (File::Json, "All events (JSON)", "json"),
         (File::Log, "Steps (text)", "txt"),
         (File::ShiViz, "For ShiViz", "shiviz.log"),
@@ -46,16 +46,16 @@ impl File {
         let (scene, query) = (page.scene.get_untracked(), page.query.get_untracked());
         let trace = &scene.run.trace;
         let (text, kind) = match self {
-            File::Png => return png(&show::poster(&scene, link)).await,
-            File::Svg => (show::file(&show::poster(&scene, link), Theme::Light), "image/svg+xml"),
+            File::Png => return png(&show::plain(&scene, None)).await,
+            File::Svg => (show::file(&show::plain(&scene, None), Theme::Light), "image/svg+xml"),
+            File::Poster => {
+                (show::file(&show::poster(&scene, link), Theme::Light), "image/svg+xml")
+            }
             File::Json => (export::json(trace, &query.print()), "application/json"),
             File::Log => (export::log(&query, link), "text/plain;charset=utf-8"),
             File::ShiViz => (export::shiviz(trace), "text/plain;charset=utf-8"),
         };
-        let options = BlobPropertyBag::new();
-        options.set_type(kind);
-        let made = Blob::new_with_str_sequence_and_options(&Array::of1(&text.into()), &options);
-        made.map_err(|_| "The browser could not make this file.")
+        blob(text.as_bytes(), kind)
     }
 }
 
@@ -84,13 +84,21 @@ pub fn Share(page: Page) -> impl IntoView {
         };
         view! { <button class="btn" on:click=take>{name}</button> }
     };
+    let wants_animation = RwSignal::new(false);
+    let is_wanted = Memo::new(move |_| wants_animation.get());
     view! {
-        <p class="share">
+        <p class="share on-site">
             <input type="text" readonly prop:value=link aria-label="Link to this run" />
             <button class="btn" on:click=move |_| copy(link(), says)>"Copy the link"</button>
         </p>
-        <Embed shown says />
-        <p class="share" role="group" aria-label="Download">{File::ALL.map(button).collect_view()}</p>
+        // A figure may be far from the site, or without a network.
+        {(page.place == Place::Page).then(|| view! { <Embed shown says /> })}
+        <div class="share" role="group" aria-label="Download">
+            <div on:click=move |_| wants_animation.set(true)>
+                <Lazy page chunk=Chunk::Animation is_wanted html=animation::BUTTON.into() />
+            </div>
+            {File::ALL.map(button).collect_view()}
+        </div>
         <OpenSaved page says />
         <p role="status">{says}</p>
     }
@@ -163,37 +171,4 @@ fn OpenSaved(page: Page, says: RwSignal<String>) -> impl IntoView {
             </label>
         </p>
     }
-}
-
-/// Hands a file to the reader. Returns what to say of that.
-fn download(name: &str, file: &Blob) -> String {
-    let made = Url::create_object_url_with_blob(file).ok().zip(document().create_element("a").ok());
-    let Some((url, link)) = made else {
-        return "The browser does not let the page save files.".into();
-    };
-    let link: HtmlAnchorElement = link.unchecked_into();
-    link.set_href(&url);
-    link.set_download(name);
-    link.click();
-    set_timeout(move || drop(Url::revoke_object_url(&url)), KEPT);
-    format!("{name} is being saved.")
-}
-
-/// A picture as pixels.
-async fn png(picture: &Picture) -> Result<Blob, &'static str> {
-    const FAILED: &str = "The browser could not make this picture. Take the SVG.";
-    let canvas = document().create_element("canvas").map_err(|_| FAILED)?;
-    let canvas: HtmlCanvasElement = canvas.unchecked_into();
-    canvas::paint(&canvas, (picture.width, picture.height), &picture.shapes, Theme::Light);
-    if !canvas::is_true(&canvas) {
-        return Err(
-            "Your browser hides what is on a canvas, so a PNG would be stripes. Take the SVG.",
-        );
-    }
-    let made = Promise::new(&mut |resolve, reject| {
-        if canvas.to_blob(&resolve).is_err() {
-            let _ = reject.call0(&JsValue::NULL);
-        }
-    });
-    JsFuture::from(made).await.ok().and_then(|blob| blob.dyn_into().ok()).ok_or(FAILED)
 }

@@ -10,7 +10,7 @@ use lock_simulator::site;
 /// Writes the generated files of the repository.
 #[derive(Parser)]
 struct Arguments {
-    /// Write the pictures and static figures of the presets into this folder instead.
+    /// Write the static figures of the presets into this folder instead.
     #[arg(long, value_name = "FOLDER")]
     presets: Option<PathBuf>,
 }

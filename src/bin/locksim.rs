@@ -2,7 +2,8 @@
 
 #![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
 
-use std::io::{self, ErrorKind, Write as _};
+use std::error::Error;
+use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -14,11 +15,8 @@ use lock_simulator::explore::search::{
     Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
 };
 use lock_simulator::link::Query;
-use lock_simulator::show::{Scene, Theme, export, file, phrases, words};
+use lock_simulator::show::{self, Picture, Place, Scene, Theme, export, file, phrases, words};
 use serde_json::json;
-
-/// The width of the picture, in pixels.
-const WIDTH: f64 = 960.0;
 
 /// A search shows its progress once it has taken this long.
 const PATIENCE: Duration = Duration::from_millis(300);
@@ -90,6 +88,8 @@ enum RunFormat {
     Text,
     Json,
     Svg,
+    Png,
+    Gif,
 }
 
 #[derive(Clone, Copy, Default, ValueEnum)]
@@ -102,12 +102,13 @@ enum Format {
 fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Run { link, format } => run(&link.query, format),
-        Command::Limits { link, format } => limits(&link.query, format),
+        Command::Limits { link, format } => Ok(line(&limits(&link.query, format))),
         Command::Search { link, bad, faults, kinds, format } => {
-            search(&link.query, Bounds { violation: bad, max_faults: faults, kinds }, format)
+            let bounds = Bounds { violation: bad, max_faults: faults, kinds };
+            Ok(line(&search(&link.query, bounds, format)))
         }
     };
-    match writeln!(io::stdout(), "{}", output.trim_end()) {
+    match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
         // A reader such as `head` closes the pipe when it has seen enough.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             eprintln!("error: cannot write the output: {error}");
@@ -136,17 +137,44 @@ fn violations() -> impl TypedValueParser<Value = Violation> {
     PossibleValuesParser::new(values).try_map(|word| Bounds::read_violation(&word))
 }
 
-fn run(query: &Query, format: RunFormat) -> String {
-    let scene = Scene::new(query.setup(), None);
+/// The bytes to print, or why there are none.
+type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
+
+fn run(query: &Query, format: RunFormat) -> Output {
+    let scene = Scene::of(query, Place::Page);
     let Scene { run, verdict, .. } = &scene;
-    match format {
+    let picture = || show::plain(&scene, query.view.quiz);
+    Ok(match format {
         RunFormat::Text => {
             let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
-            plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason))
+            line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
-        RunFormat::Json => export::json(&run.trace, &query.print()),
-        RunFormat::Svg => file(&scene.still(WIDTH), Theme::Light),
-    }
+        RunFormat::Json => line(&export::json(&run.trace, &query.print())),
+        RunFormat::Svg => line(&file(&picture(), Theme::Light)),
+        RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
+            return Err("a terminal cannot show this format. Add `> FILE`.".into());
+        }
+        RunFormat::Png => pixels(&picture(), 2).encode_png()?,
+        RunFormat::Gif => {
+            let frames = show::frames(&scene);
+            let (first, _) = frames.first().ok_or("the story is empty")?;
+            let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
+            for (frame, milliseconds) in &frames {
+                gif.add(pixels(frame, 1).data(), *milliseconds)?;
+            }
+            gif.finish()?
+        }
+    })
+}
+
+fn pixels(picture: &Picture, scale: u32) -> resvg::tiny_skia::Pixmap {
+    let size = (picture.width as u32 * scale, picture.height as u32 * scale);
+    export::pixels(&file(picture, Theme::Light), size)
+}
+
+/// A text with one line break at its end.
+fn line(text: &str) -> Vec<u8> {
+    [text.trim_end(), "\n"].concat().into()
 }
 
 /// The page's no-break spaces would defeat `grep`.

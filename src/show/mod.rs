@@ -34,7 +34,7 @@ pub use paint::{UNIT, file, image, paint, svg};
 pub use picture::{
     Form, Grip, Handle, HandleKind, Lane, Lanes, Picture, View, axis, draw, handles,
 };
-pub use poster::poster;
+pub use poster::{frames, plain, poster};
 pub use question::{Answer, Gap, Question};
 pub use run::{Interval, Run};
 pub use scene::{Held, Place, Scene, Shown};

@@ -96,6 +96,12 @@ impl Scene {
         }
     }
 
+    /// The scene of a link, with the run that it is compared with.
+    pub fn of(query: &crate::link::Query, place: Place) -> Scene {
+        let other = query.other().map(|other| Run::of(other.setup()));
+        Scene { other, place, ..Scene::new(query.setup(), None) }
+    }
+
     fn differs_in_length_only(&self, run: &Run) -> bool {
         let others = |run: &Run| Params { pause: Duration::ZERO, ..*run.setup().params() };
         !self.run.trace.is_long() && others(&self.run) == others(run)

@@ -11,7 +11,7 @@ pub struct Attribute {
 }
 
 /// The attributes that exist only on the element, not in links.
-pub const ATTRIBUTES: [Attribute; 3] = [
+pub const ATTRIBUTES: [Attribute; 4] = [
     Attribute {
         name: "query",
         values: "a query",
@@ -26,6 +26,11 @@ pub const ATTRIBUTES: [Attribute; 3] = [
         name: "height",
         values: "pixels",
         meaning: "The minimum height, and the height until the figure is loaded.",
+    },
+    Attribute {
+        name: "loading",
+        values: "`lazy`, `eager`",
+        meaning: "With `eager`, an unusual run loads before a reader scrolls to it. So its picture is always printed.",
     },
 ];
 
@@ -55,7 +60,7 @@ pub const EVENTS: [FigureEvent; 5] = [
     FigureEvent {
         name: "lock-simulator:ready",
         data: "",
-        meaning: "The run is shown. It comes again if the figure starts again, after an attribute has changed or the element has moved.",
+        meaning: "The run is shown. It comes again if the element moves to another place in the page.",
         told: Told::Everybody,
     },
     FigureEvent {
@@ -72,7 +77,7 @@ pub const EVENTS: [FigureEvent; 5] = [
     },
     FigureEvent {
         name: "lock-simulator:answer",
-        data: "`question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
+        data: "`query`: the run that was asked; `question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
         meaning: "The reader has answered the question.",
         told: Told::Everybody,
     },

@@ -5,7 +5,7 @@ use std::{fs, io};
 
 use super::guide::example;
 use super::reference::{attributes, events, keys};
-use crate::tools::embed::Form;
+use crate::tools::embed::Host;
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///
@@ -13,7 +13,7 @@ use crate::tools::embed::Form;
 ///
 /// If a document cannot be read, or lacks a mark.
 pub fn documents(root: &Path) -> io::Result<Vec<(String, String)>> {
-    let snippet = |form| format!("```html\n{}```\n", example(form));
+    let snippet = |host| format!("```html\n{}```\n", example(host));
     let fill = |name: &str, sections: &[(&str, String)]| {
         let mut text = fs::read_to_string(root.join(name))?;
         for (mark, section) in sections {
@@ -26,12 +26,13 @@ pub fn documents(root: &Path) -> io::Result<Vec<(String, String)>> {
         io::Result::Ok((name.to_string(), text))
     };
     let embedding = [
-        ("iframe", snippet(Form::Iframe)),
+        ("element", snippet(Host::Html)),
+        ("iframe", snippet(Host::Iframe)),
         ("attributes", attributes().markdown()),
         ("events", events().markdown()),
     ];
     Ok(vec![
-        fill("README.md", &[("element", snippet(Form::Element))])?,
+        fill("README.md", &[("element", snippet(Host::Html))])?,
         fill("docs/embedding.md", &embedding)?,
         fill("docs/links.md", &[("keys", keys().markdown())])?,
     ])

@@ -3,9 +3,8 @@
 
 use askama::Template;
 
-use crate::link::Query;
-use crate::link::Subject;
-use crate::tools::embed::{Choices, Form, Freedom, address, file, snippet};
+use crate::link::{Query, Subject};
+use crate::tools::embed::{Choices, File, Host, file, snippet};
 
 /// An address that stands for the reader's own.
 const SITE: &str = "https://your.host/locks/";
@@ -13,32 +12,33 @@ const SITE: &str = "https://your.host/locks/";
 /// The run that the examples show.
 const RUN: &str = "service=redlock&scenario=clock-jump";
 
+/// The example of a steered figure. The guide shows this code, and runs it.
+const STEERED: &str = include_str!("templates/steered.html");
+const STEERING: &str = include_str!("../../assets/guide/steering.js");
+
 #[derive(Template)]
 #[template(path = "guide.html")]
-struct Guide {
-    shortcode: String,
-    whole: String,
-    quiz: String,
-    address: String,
-}
+struct Guide;
 
 /// The guide as a page beside the simulator's.
 pub fn guide() -> String {
-    let usual = Query::default();
-    let (question, title) = (Some(Subject::Stored), "What will be stored?".into());
-    let quiz = Choices { question, title, ..Choices::new(Form::Element) };
-    let whole = Choices { freedom: Freedom::Sentence, ..Choices::new(Form::Element) };
-    super::render(&Guide {
-        shortcode: file(Form::Hugo, SITE).map(|file| file.text).unwrap_or_default(),
-        whole: snippet(SITE, &usual, &whole),
-        quiz: snippet(SITE, &usual, &quiz),
-        address: address(SITE, &Query::parse(RUN).0),
-    })
+    super::render(&Guide)
 }
 
-/// The snippet that the guide and the documents show for a form.
-pub fn example(form: Form) -> String {
-    snippet(SITE, &Query::parse(RUN).0, &Choices::new(form))
+/// The snippet that the guide and the documents show for a host.
+pub fn example(host: Host) -> String {
+    snippet(SITE, &Query::parse(RUN).0, &Choices::new(host))
+}
+
+/// The snippet of a figure that asks a question.
+fn quiz(site: &str) -> String {
+    let choices = Choices { question: Some(Subject::Stored), ..Choices::new(Host::Html) };
+    snippet(site, &Query::default(), &choices)
+}
+
+/// Each host with its snippet, and the file that it needs.
+fn hosts() -> impl Iterator<Item = (Host, String, Option<File>)> {
+    Host::ALL.iter().map(|&host| (host, example(host), file(SITE, &Choices::new(host))))
 }
 
 #[cfg(test)]

@@ -12,16 +12,14 @@ mod presets;
 mod reference;
 mod render;
 mod social;
-mod stills;
 
 pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
 pub use documents::documents;
 pub use guide::guide;
 pub use incidents::{INCIDENTS, Incident, Reference};
-pub use presets::presets;
+pub use presets::{files_of_presets, presets};
 pub use social::bitmaps;
-pub use stills::files_of_presets;
 
 use std::path::Path;
 use std::{fs, io};
@@ -52,6 +50,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(article::files())
+        .chain([("keys.d.ts".into(), reference::Types.to_string())])
         .chain([("colours.css".into(), crate::show::ink::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets

@@ -1,21 +1,40 @@
-//! The runs that have a picture, for figures that are loading or cannot load.
+//! The usual runs. Their figures are static HTML until a reader touches them.
 
 use std::collections::BTreeMap;
 
-use crate::explore::table::{cells, settings};
-use crate::link::Query;
-use crate::sim::Policy;
-use crate::tools::embed::picture;
+use leptos::prelude::*;
 
-/// The queries of these runs, each by the name of its picture.
+use crate::app::Figure;
+use crate::explore::table::cells;
+use crate::link::{Query, Quiz, Subject};
+use crate::sim::{Params, Policy};
+
+/// Each service in each scenario, also with fencing tokens if it has them. The names are those that
+/// `assets/v1/still.js` asks for.
 pub fn presets() -> BTreeMap<String, Query> {
     let with_each = |(service, scenario)| {
-        Policy::ALL
-            .iter()
-            .map(move |&storage| settings(&Query::default(), service, scenario, storage))
+        [Policy::Any, Policy::Fencing].map(|storage| Params {
+            service,
+            scenario,
+            storage,
+            ..Params::default()
+        })
     };
-    let named = |query| Some((picture(&query)?, query));
-    cells().flat_map(with_each).filter_map(named).collect()
+    let named = |run: Params| {
+        ([run.service.word(), run.scenario.word(), run.storage.word()].join("-"), run.into())
+    };
+    cells().flat_map(with_each).filter(|run| run.allows(run.storage)).map(named).collect()
+}
+
+/// The figure of each preset, without a question and with each one, as file names and HTML.
+pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
+    presets().into_iter().flat_map(|(name, mut preset)| {
+        [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).map(move |question| {
+            preset.view.quiz = question.map(|subject| Quiz { subject, at: None });
+            let html = Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html());
+            (format!("{name}.{}.html", question.map_or("none", Subject::word)), html)
+        })
+    })
 }
 
 #[cfg(test)]
@@ -36,7 +55,8 @@ mod tests {
     #[test]
     fn only_services_with_tokens_have_pictures_with_a_storage_that_checks_them() {
         let presets = presets();
-        for name in ["etcd-pause", "etcd-pause-fencing", "redis-clock-jump", "chubby-crash-fencing"]
+        for name in
+            ["etcd-pause-any", "etcd-pause-fencing", "redis-clock-jump-any", "chubby-crash-fencing"]
         {
             assert!(presets.contains_key(name), "{name}");
         }

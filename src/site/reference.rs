@@ -3,7 +3,12 @@
 use askama::Template;
 
 use super::contract::{ATTRIBUTES, EVENTS, Told};
-use crate::link::schema;
+use crate::link::{Kind, schema};
+
+/// The attributes of the element, for TypeScript.
+#[derive(Template)]
+#[template(path = "keys.d.ts", escape = "none")]
+pub struct Types;
 
 /// A table whose cells are texts with code between backticks.
 #[derive(Template)]

@@ -1,11 +1,8 @@
 //! Bitmaps for places that take no SVG: link previews and app icons.
 
-use std::sync::Arc;
+use resvg::tiny_skia::Pixmap;
 
-use resvg::tiny_skia::{Pixmap, Transform};
-use resvg::usvg::fontdb::Database;
-use resvg::usvg::{Options, Tree};
-
+use crate::show::export::pixels;
 use crate::show::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 use crate::sim::Setup;
 
@@ -23,21 +20,6 @@ pub fn bitmaps() -> [(&'static str, Pixmap); 3] {
         ("assets/generated/icon-192.png", pixels(icon, (192, 192))),
         ("assets/generated/icon-512.png", pixels(icon, (512, 512))),
     ]
-}
-
-/// An SVG as pixels, with the fonts of a crate, so that every machine draws the same.
-fn pixels(svg: &str, (width, height): (u32, u32)) -> Pixmap {
-    let mut fonts = Database::new();
-    fonts.load_font_data(dejavu::sans::regular().into());
-    fonts.load_font_data(dejavu::sans::bold().into());
-    fonts.set_sans_serif_family("DejaVu Sans");
-    let options = Options { fontdb: Arc::new(fonts), ..Options::default() };
-    let tree = Tree::from_str(svg, &options).expect("the picture is SVG");
-    let mut pixels = Pixmap::new(width, height).expect("the picture has a size");
-    let across = width as f32 / tree.size().width();
-    let scale = Transform::from_scale(across, height as f32 / tree.size().height());
-    resvg::render(&tree, scale, &mut pixels.as_mut());
-    pixels
 }
 
 /// The link preview as SVG: the site's name, the usual run, and how that ends.

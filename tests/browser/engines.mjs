@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
 import { Builder, By, Key, until } from "selenium-webdriver";
 import { serve } from "./server.mjs";
@@ -157,6 +157,37 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".cap", "Nothing is lost.");
       await (await page.findElement(By.xpath("//button[.='Undo']"))).click();
       await says(".cap", "B’s data is lost.");
+    });
+
+    test("a figure that is saved as one file plays from the disk, and makes no request", async () => {
+      await open("?pause=3&clients=3");
+      // WebDriver has no access to downloads.
+      await page.executeScript(() => {
+        URL.createObjectURL = (file) => file.text().then((text) => (document.body.dataset.saved = text));
+        HTMLAnchorElement.prototype.click = () => {};
+      });
+      for (const name of ["Share", "Figure as one file (HTML)"])
+        await (await page.wait(until.elementLocated(By.xpath(`//button[.='${name}']`)), 20_000)).click();
+      const file = new URL(`test-results/${name}.html`, import.meta.url);
+      mkdirSync(new URL(".", file), { recursive: true });
+      writeFileSync(file, await page.wait(() => page.executeScript(() => document.body.dataset.saved), 20_000));
+      await page.get(file.href);
+      await says(".cap", "Nothing is lost.");
+      await says(".also", "3");
+      await (await find(".play")).click();
+      await says(".cap", "A gets the lock");
+      const loaded = await page.executeScript(() => performance.getEntriesByType("resource").map(({ name }) => name));
+      assert.deepEqual(loaded, []);
+    });
+
+    test("an element on another site shows its run, and can be steered", async () => {
+      const html = `<script type="module" src="${address}v1/embed.js"></script><lock-simulator></lock-simulator>`;
+      await page.get(`http://localhost:${site.address().port}/page?${new URLSearchParams({ html })}`);
+      const caption = () => document.querySelector("lock-simulator").shadowRoot?.querySelector("iframe").contentDocument.querySelector(".cap")?.textContent;
+      const shows = (text) => page.wait(async () => (await page.executeScript(caption))?.includes(text), 20_000, text);
+      await shows("B’s data is lost.");
+      await page.executeScript(() => document.querySelector("lock-simulator").player.seek(1));
+      await shows("Then A freezes");
     });
 
     test("a bad link is explained, and the rest of it is used", async () => {

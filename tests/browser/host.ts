@@ -1,10 +1,20 @@
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
 import { expect, type FrameLocator, type Locator, type Page } from "@playwright/test";
+import sirv from "sirv";
+import { DIST } from "./release";
+import { open } from "./simulator";
 
 /** The script tag for pages with figures. The test server puts in the address of the site. */
 export const SCRIPT = '<script src="https://your.host/locks/v1/embed.js" async></script>';
 
-/** Matches the address of a figure, with any run. */
-export const FRAME = /\/v1\/($|[?#])/;
+/** Matches the address of any pack, and that of the program's. */
+export const PACK = /\/packs-\w+\//;
+export const PROGRAM = /\/packs-\w+\/program\.js/;
 
 /** An event of a figure: the element's id, the end of the event's name, and its detail. */
 type Told = [id: string, word: string, detail: Record<string, unknown>];
@@ -45,7 +55,6 @@ export async function words(page: Page, id = ""): Promise<string[]> {
 export class Figure {
   readonly element: Locator;
   readonly frame: Locator;
-  readonly picture: Locator;
   readonly status: Locator;
   readonly link: Locator;
   readonly inside: FrameLocator;
@@ -55,7 +64,6 @@ export class Figure {
   constructor(page: Page, selector = "lock-simulator") {
     this.element = page.locator(selector);
     this.frame = this.element.locator("iframe");
-    this.picture = this.element.locator("img");
     this.status = this.element.getByRole("status");
     this.link = this.element.locator("figure a");
     this.inside = this.element.frameLocator("iframe");
@@ -83,10 +91,31 @@ export class Figure {
     };
     await expect.poll(lacking, "the frame is as high as its content").toBe(0);
   }
+}
 
-  /** The query with which the element opened its frame. */
-  async query(): Promise<string> {
-    const address = await this.frame.evaluate((frame: HTMLIFrameElement) => frame.src);
-    return decodeURIComponent(address.slice(address.indexOf("#fit?") + "#fit?".length));
-  }
+/** Opens Share for a run, and makes choices by their labels. Returns the snippet. */
+export async function openShare(page: Page, run: string, choices: Record<string, string> = {}, title = ""): Promise<string> {
+  await open(page, run);
+  await page.getByRole("button", { name: "Share" }).click();
+  await page.getByText("Put it into your own page").click();
+  for (const [name, choice] of Object.entries(choices)) await page.getByRole("combobox", { name, exact: true }).selectOption(choice);
+  await page.getByRole("textbox", { name: "Title" }).fill(title);
+  return page.getByRole("textbox", { name: "Snippet" }).inputValue();
+}
+
+/** Serves a folder on another origin, without caching or CORS, until the page closes. Returns its address. */
+export async function serveFolder(page: Page, folder: string): Promise<string> {
+  const server = createServer(sirv(folder, { dev: true })).listen(0, "127.0.0.1");
+  page.on("close", () => server.close());
+  await once(server, "listening");
+  return `http://localhost:${(server.address() as AddressInfo).port}/`;
+}
+
+/** Unpacks the npm archive into a project's `node_modules`. Returns the package's folder. */
+export function unpackPackage(project: string): string {
+  const folder = join(project, "node_modules/lock-simulator");
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  execFileSync("tar", ["-xzf", join(DIST, "lock-simulator.tgz"), "--strip-components=1", "-C", folder]);
+  return folder;
 }

@@ -1,7 +1,6 @@
 // Serves the built site at 127.0.0.1, below /locks/ as a static host does. At localhost, which
 // browsers treat as another site, it serves pages that embed it.
 
-import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { fileURLToPath } from "node:url";
 import sirv from "sirv";
@@ -10,7 +9,7 @@ const base = "/locks";
 const folder = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 // With `dev`, sirv reads a file anew at each request, so it notices a new build. The headers are
-// those of public hosts: any page may load the files, which scripts in a sandboxed iframe need, and
+// those of public hosts: any page may load the files, which a module script needs, and
 // browsers may keep them for a while.
 const serveSite = sirv(folder("../../dist"), {
   dev: true,
@@ -20,17 +19,13 @@ const serveSite = sirv(folder("../../dist"), {
   },
 });
 
-const serveOther = sirv(folder("../../target/sites"), { dev: true });
-
 // Pages that embed the site contain the address from the guide, which is replaced here. For /page,
 // a test sends the HTML along in the query.
-async function serveHost(request, response, missing) {
+function serveHost(request, response, missing) {
   const own = `http://127.0.0.1:${request.socket.localPort}${base}/`;
   const { pathname, searchParams } = new URL(request.url, own);
-  const page = /\.html$|\/$/.test(pathname) && `${pathname}${pathname.endsWith("/") ? "index.html" : ""}`;
-  if (pathname !== "/page" && !page) return serveOther(request, response, missing);
-  const html = page ? await readFile(folder(`../../target/sites${page}`), "utf8").catch(() => null) : searchParams.get("html");
-  if (html === null) return missing();
+  const html = searchParams.get("html");
+  if (pathname !== "/page" || html === null) return missing();
   const policy = searchParams.get("policy");
   if (policy) response.setHeader("Content-Security-Policy", policy.replaceAll("https://your.host/locks/", own));
   response.setHeader("Content-Type", "text/html;charset=utf-8");

@@ -1,7 +1,6 @@
 //! The browser tests, on the site that is in `dist/`.
 
 use std::env;
-use std::ffi::OsStr;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
 
@@ -31,7 +30,7 @@ const ENGINES: [Package; 4] = [
 ];
 
 /// Runs Playwright with these arguments.
-pub fn test(sh: &Shell, arguments: &[impl AsRef<OsStr>]) -> Result<()> {
+pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
     let chromium = chromium(sh)?;
     let _folder = enter_tests(sh)?;
     step("Browser tests", || {
@@ -42,10 +41,14 @@ pub fn test(sh: &Shell, arguments: &[impl AsRef<OsStr>]) -> Result<()> {
     })
 }
 
-/// Runs the tests that build a site with Hugo.
-pub fn test_hugo(sh: &Shell) -> Result<()> {
-    packages::require(sh, &[("hugo", "hugo")])?;
-    test(sh, &["--grep", "@hugo"])
+/// Builds a site with each tool that *Share* has a snippet for, and tests its figures.
+pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
+    packages::require(sh, &[("hugo", "hugo"), ("jekyll", "jekyll"), ("python3-pip", "pip3")])?;
+    tools::require_npm_packages(sh, "tests/hosts")?;
+    let _python =
+        sh.push_env("PYTHONPATH", tools::python_packages(sh, "tests/hosts/requirements.txt")?);
+    let _path = sh.push_env("PATH", tools::path_with(&tools::MDBOOK.provide(sh)?)?);
+    test(sh, &[&["--config=hosts".into()], arguments].concat())
 }
 
 /// Uses each function of the page once in Firefox and in WebKit. WebDriver drives them, because

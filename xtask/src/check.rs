@@ -21,12 +21,10 @@ pub enum Suite {
     Native,
     /// Licences and sources of the dependencies.
     Dependencies,
-    /// The release build into dist/, which the next three suites test.
+    /// The release build into dist/, which the next two suites test.
     Build,
     /// The page in Chromium.
     Chromium,
-    /// Figures in a site that Hugo builds.
-    Hugo,
     /// The page in Firefox and WebKit.
     Engines,
     /// The code that the page recommends, on real servers.
@@ -51,8 +49,7 @@ impl Suite {
                 })
             }
             Suite::Build => site::build(sh),
-            Suite::Chromium => browser::test(sh, &["--grep-invert", "@hugo"]),
-            Suite::Hugo => browser::test_hugo(sh),
+            Suite::Chromium => browser::test(sh, &[]),
             Suite::Engines => browser::test_engines(sh),
             Suite::Snippets => conformance::test_snippets(sh),
             Suite::Conformance => conformance::test(sh),
@@ -112,7 +109,7 @@ mod tests {
 
     use super::*;
 
-    const SUITES: [Suite; 2] = [Suite::Hugo, Suite::Engines];
+    const SUITES: [Suite; 2] = [Suite::Chromium, Suite::Engines];
 
     fn lacks_a_program(suite: Suite) -> Result<()> {
         Err(Missing(format!("get {suite:?}")).into())
@@ -121,7 +118,7 @@ mod tests {
     #[test]
     fn a_suite_that_cannot_run_is_listed_and_the_next_one_is_tried() {
         let summary = run_each(SUITES, false, lacks_a_program).expect("nothing failed");
-        assert!(summary.ends_with("Hugo: get Hugo\n  Engines: get Engines"), "{summary}");
+        assert!(summary.ends_with("Chromium: get Chromium\n  Engines: get Engines"), "{summary}");
     }
 
     #[test]

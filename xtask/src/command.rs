@@ -30,6 +30,12 @@ pub enum Command {
         #[arg(last = true)]
         arguments: Vec<String>,
     },
+    /// Paste the snippets of the site in dist/ into real site generators, and test their figures.
+    Hosts {
+        /// Arguments for Playwright.
+        #[arg(last = true)]
+        arguments: Vec<String>,
+    },
     /// Compare the model with real lock services.
     #[command(disable_help_flag = true)]
     Conformance {
@@ -62,7 +68,7 @@ impl Selection {
         let is_excluded = match suite {
             Suite::Lints | Suite::Native => false,
             Suite::Dependencies | Suite::Build => self.quick,
-            Suite::Chromium | Suite::Hugo | Suite::Engines => self.quick || self.no_browser,
+            Suite::Chromium | Suite::Engines => self.quick || self.no_browser,
             Suite::Snippets | Suite::Conformance => self.quick || self.no_servers,
         };
         !is_excluded && (self.only.is_empty() || self.only.contains(&suite))

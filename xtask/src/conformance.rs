@@ -1,12 +1,11 @@
 //! Tests the model, and the code that the page recommends, on real services.
 
 use anyhow::{Result, ensure};
-use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
 use crate::packages::{self, Missing, Package};
 use crate::step::step;
-use crate::{cache, check};
+use crate::{check, tools};
 
 const LOCK_SERVICES: [Package; 4] = [
     ("etcd-server", "etcd"),
@@ -52,7 +51,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
 /// Checks the harness itself, and then tries the sample.
 pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
-    crate::tools::require_linters(sh)?;
+    tools::require_linters(sh)?;
     step("Lints and tests of the harness", || {
         check::lint(sh, &["--package", "conformance"])?;
         Ok(cmd!(sh, "cargo test --locked --package conformance").run()?)
@@ -63,17 +62,7 @@ pub fn test(sh: &Shell) -> Result<()> {
 /// Runs the code that the page recommends, on real servers and on emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
     packages::require(sh, &[&LOCK_SERVICES, FOR_SNIPPETS].concat())?;
-    let requirements = "tests/snippets/requirements.txt";
-    let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
-    let packages = cache::installation(&name, |root| {
-        step("Installing emulators of DynamoDB and S3, and clients", || {
-            // pip checks each download against the hash in the index.
-            let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
-            Ok(cmd!(sh, "python3 -m pip install {options...} --target {root}")
-                .env("PIP_ROOT_USER_ACTION", "ignore")
-                .run()?)
-        })
-    })?;
+    let packages = tools::python_packages(sh, "tests/snippets/requirements.txt")?;
     step("The code that the page recommends", || {
         Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
     })

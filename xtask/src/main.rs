@@ -49,6 +49,7 @@ fn run(command: &Command) -> Result<()> {
         Command::Codegen => site::codegen(&sh, &[]),
         Command::Test(selection) => check::run(&sh, selection),
         Command::Browser { arguments } => browser::test(&sh, arguments),
+        Command::Hosts { arguments } => browser::test_hosts(&sh, arguments),
         Command::Conformance { arguments } => conformance::run(&sh, arguments),
     }
 }

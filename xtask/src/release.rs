@@ -32,25 +32,39 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
 pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
     step("Making a release of it", || {
         let esbuild = tools::npm_program(sh, "esbuild")?;
-        for script in ["lock-simulator.js", "start.js", "sw.js", "v1/embed.js", "v1/figure.js"] {
+        for script in ["lock-simulator.js", "start.js", "sw.js"] {
             let file = Path::new("dist").join(script);
             let minify = cmd!(
                 sh,
-                "{esbuild} {file} --minify --target=es2022 --charset=utf8 --log-level=error"
+                "{esbuild} {file} --bundle --format=esm --minify --target=es2022 --charset=utf8 --log-level=error"
             );
             sh.write_file(&file, minify.quiet().read()?)?;
         }
+        sh.remove_path("dist/replay.js")?;
         let folder = move_files(sh)?;
         let is_page = |file: &PathBuf| file.extension().is_some_and(|it| it == "html");
         let pages = sh.read_dir("dist")?.into_iter().filter(is_page);
-        for page in pages.chain(["dist/v1/index.html".into()]) {
-            let html = named(&sh.read_file(&page)?, &folder);
-            sh.write_file(page, with_policy(&html)?)?;
+        for page in pages {
+            let html = sh.read_file(&page)?;
+            // A packed page has its files and its policy in it.
+            if !html.contains("Content-Security-Policy") {
+                sh.write_file(page, with_policy(&named(&html, &folder))?)?;
+            }
         }
-        let figure = "dist/v1/figure.js";
-        sh.write_file(figure, named(&sh.read_file(figure)?, &folder))?;
+        allow_figures(sh, "dist/embedding.html")?;
         address.map_or(Ok(()), |address| address::write_address(sh, address))
     })
+}
+
+/// Adds the hash of the figure's script to the policy of a page. An element's frame inherits it.
+fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
+    let figure = sh.read_file("dist/v1/index.html")?;
+    let hash = figure
+        .split('\'')
+        .find(|part| part.starts_with("sha256-"))
+        .context("the figure has no hash")?;
+    let html = sh.read_file(page)?.replacen("; style-src", &format!(" '{hash}'; style-src"), 1);
+    Ok(sh.write_file(page, html)?)
 }
 
 /// Moves the files and the program's chunks into their folder, and returns its name.

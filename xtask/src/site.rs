@@ -27,8 +27,36 @@ pub fn build(sh: &Shell) -> Result<()> {
             .run()?)
     })?;
     step("Splitting the program into chunks", || split::split(sh, &wasm_bindgen(sh)?))?;
-    codegen(sh, &["--presets", "dist/v1"])?;
+    pack(sh, address.as_deref())?;
     release::finish(sh, address.as_deref())
+}
+
+/// Writes the figures into `dist/v1`, and the npm package beside them.
+fn pack(sh: &Shell, address: Option<&str>) -> Result<()> {
+    let (stills, package) = ("target/pack/stills", "target/pack/npm");
+    sh.remove_path("target/pack")?;
+    codegen(sh, &["--presets", stills])?;
+    step("Packing the figure", || {
+        cmd!(sh, "node xtask/pack.mjs dist {stills} {package}")
+            .env("SITE_ADDRESS", address.unwrap_or_default())
+            .run()?;
+        let npm = which::which("npm")?;
+        let archive =
+            cmd!(sh, "{npm} pack --silent --pack-destination target/pack ./{package}").read()?;
+        Ok(sh.copy_file(format!("target/pack/{archive}"), "dist/lock-simulator.tgz")?)
+    })
+}
+
+/// The path of Trunk's configuration for `serve`. With Node.js, it has a hook that packs the figure.
+/// That is not in `Trunk.toml`, because Trunk alone must work without Node.js.
+fn serve_config(sh: &Shell) -> Result<&'static str> {
+    if let Err(error) = tools::require_npm_packages(sh, "xtask") {
+        println!("The element and the single file are left out: {error:#}");
+        return Ok("Trunk.toml");
+    }
+    let config = sh.read_file("Trunk.toml")? + include_str!("../templates/serve.toml");
+    sh.write_file(".trunk-serve.toml", config)?;
+    Ok(".trunk-serve.toml")
 }
 
 /// Runs `src/bin/codegen.rs`.
@@ -46,6 +74,7 @@ pub fn serve(sh: &Shell, port: Option<u16>) -> Result<()> {
         None => PORTS.into_iter().find_map(free).context("no port is free")?,
     };
     let trunk = trunk(sh, "serve")?
+        .args(["--config", serve_config(sh)?])
         .args(["--release=false", "--dist", "target/serve"])
         .args(["--address", "127.0.0.1", "--disable-address-lookup"])
         .args(["--port", &port.to_string()]);

@@ -7,6 +7,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
+use sha2::{Digest as _, Sha256};
 use which::{which, which_in};
 use xshell::{Shell, cmd};
 
@@ -30,6 +31,7 @@ pub struct Tool<'a> {
 pub const TRUNK: Tool = Tool { program: "trunk", package: "trunk", version: "0.21.14" };
 pub const GECKODRIVER: Tool =
     Tool { program: "geckodriver", package: "geckodriver", version: "0.37.1" };
+pub const MDBOOK: Tool = Tool { program: "mdbook", package: "mdbook", version: "0.5.2" };
 pub const CARGO_DENY: Tool =
     Tool { program: "cargo-deny", package: "cargo-deny", version: "0.22.3" };
 
@@ -111,6 +113,20 @@ pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
         })?;
     }
     Ok(())
+}
+
+/// Installs the Python packages of a requirements file into the cache. Returns their folder.
+pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
+    let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
+    cache::installation(&name, |root| {
+        step(&format!("Installing {requirements}"), || {
+            // pip checks each download against the hash in the index.
+            let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
+            Ok(cmd!(sh, "python3 -m pip install {options...} --target {root}")
+                .env("PIP_ROOT_USER_ACTION", "ignore")
+                .run()?)
+        })
+    })
 }
 
 /// Makes sure that Rust can compile for the browser.

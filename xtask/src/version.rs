@@ -1,8 +1,9 @@
 //! Versions, as tools report them and as `Cargo.lock` records them.
 
-/// The version in a tool's answer to `--version`, which is its first word that begins with a digit.
+/// The version in a tool's answer to `--version`: its first word like `1.2` or `v1.2`.
 pub fn reported(answer: &str) -> Option<&str> {
-    answer.split_whitespace().find(|word| word.starts_with(|letter: char| letter.is_ascii_digit()))
+    let mut words = answer.split_whitespace().map(|word| word.trim_start_matches('v'));
+    words.find(|word| word.starts_with(|letter: char| letter.is_ascii_digit()))
 }
 
 /// The major number of a version.
@@ -27,6 +28,7 @@ mod tests {
         assert_eq!(reported("trunk 0.21.14\n"), Some("0.21.14"));
         assert_eq!(reported("wasm-bindgen 0.2.130"), Some("0.2.130"));
         assert_eq!(reported("wasm-opt version 132 (version_132)"), Some("132"));
+        assert_eq!(reported("mdbook v0.5.2"), Some("0.5.2"));
         assert_eq!(reported("command not found"), None);
     }
 

@@ -1,16 +1,22 @@
 //! The options for embedding a run.
 
-use super::snippet::Form;
+use super::Host;
 use crate::link::{Controls, PARTS, Query, ThemeChoice, View, control_names};
 use crate::link::{Quiz, Subject};
 use crate::show::phrases::happens;
 use crate::show::words::service_name;
 
+/// The keys that the sentence above the picture has controls for.
+pub(super) const IN_SENTENCE: [&str; 6] =
+    ["service", "scenario", "storage", "mark", "lease", "pause"];
+
 /// What an embedder has chosen.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Choices {
     /// For which kind of page.
-    pub form: Form,
+    pub host: Host,
+    /// The npm package that the script comes from. Without one, it comes from the site.
+    pub package: Option<&'static str>,
     /// The colours.
     pub theme: ThemeChoice,
     /// What readers can change.
@@ -45,12 +51,11 @@ impl Freedom {
 
     /// The controls that a link lists for it.
     fn controls(self) -> Controls {
-        let sentence = ["service", "scenario", "storage", "mark", "lease", "pause"];
         let names: Vec<&str> = match self {
             Freedom::Nothing => Vec::new(),
             Freedom::Numbers => return Controls::default(),
-            Freedom::Sentence => sentence.into(),
-            Freedom::Everything => sentence.into_iter().chain(PARTS).collect(),
+            Freedom::Sentence => IN_SENTENCE.into(),
+            Freedom::Everything => IN_SENTENCE.into_iter().chain(PARTS).collect(),
         };
         let names = control_names().filter(|name| names.contains(name));
         names.fold(Controls::NONE, |all, name| all.with(name, false).unwrap_or(all))
@@ -59,9 +64,16 @@ impl Freedom {
 
 impl Choices {
     /// The default choices for a kind of page.
-    pub fn new(form: Form) -> Choices {
+    pub fn new(host: Host) -> Choices {
         let theme = ThemeChoice::Auto;
-        Choices { form, theme, freedom: Freedom::Numbers, question: None, title: String::new() }
+        Choices {
+            host,
+            package: None,
+            theme,
+            freedom: Freedom::Numbers,
+            question: None,
+            title: String::new(),
+        }
     }
 
     /// The query of the figure that shows a run in this way.
@@ -96,14 +108,14 @@ mod tests {
     #[test]
     fn a_run_is_shown_as_it_is_unless_something_is_chosen() {
         for link in ["", "service=redlock&t=3", "compare=storage:fencing"] {
-            assert_eq!(Choices::new(Form::Iframe).query(&run(link)), run(link), "{link}");
+            assert_eq!(Choices::new(Host::Iframe).query(&run(link)), run(link), "{link}");
         }
     }
 
     #[test]
     fn readers_can_change_what_the_author_lets_them() {
         let of = |freedom| {
-            let usual = Choices::new(Form::Iframe);
+            let usual = Choices::new(Host::Iframe);
             Choices { freedom, ..usual }.query(&run("")).print()
         };
         assert_eq!(of(Freedom::Nothing), "controls=none");
@@ -115,7 +127,7 @@ mod tests {
     #[test]
     fn a_figure_is_called_after_its_run_unless_it_has_a_title() {
         let run = run("service=redlock&scenario=clock-jump");
-        let usual = Choices::new(Form::Iframe);
+        let usual = Choices::new(Host::Iframe);
         let called = |title: &str| Choices { title: title.into(), ..usual.clone() }.name(&run);
         assert_eq!(called(" "), "Redlock: a clock jumps ahead");
         assert_eq!(called(" A \n lock\tfails "), "A lock fails");

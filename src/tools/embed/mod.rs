@@ -4,9 +4,11 @@
 
 mod choices;
 mod escape;
-mod preset;
+mod host;
 mod snippet;
+mod steering;
 
 pub use choices::{Choices, Freedom};
-pub use preset::picture;
-pub use snippet::{File, Form, address, file, height, site, snippet};
+pub use host::Host;
+pub use snippet::{File, address, file, height, single_file, site, snippet};
+pub use steering::steered;

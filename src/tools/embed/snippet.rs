@@ -1,61 +1,12 @@
 //! Writes the snippet for each kind of page.
 
-use super::Choices;
-use super::escape::{attribute, destination, element, markdown, shortcode};
-use super::preset::picture;
-use crate::link::Query;
-use crate::show::{Place, Run, Scene};
+use super::choices::IN_SENTENCE;
+use super::{Choices, Host, escape};
+use crate::link::{KEYS, Query, schema};
+use crate::show::{self, Place, Scene, Theme, export};
 
 /// The folder with everything that embedding pages rely on, below the site's address.
 const VERSION: &str = "v1/";
-
-/// The example address in `shortcode.html`, which is replaced by that of the site.
-const EXAMPLE: &str = "https://your.host/locks/";
-
-/// A way to write a figure into a page.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Form {
-    /// An iframe, which needs no script.
-    Iframe,
-    /// The custom element, which is as high as its content and as dark as the page around it.
-    Element,
-    /// A picture with a link, where nothing else is possible.
-    Markdown,
-    /// A shortcode of Hugo, with a file for the site.
-    Hugo,
-    /// An iframe for Markdown with JSX.
-    Mdx,
-}
-
-impl Form {
-    /// All of them, in the order in which they are offered.
-    pub const ALL: [Form; 5] = [Form::Iframe, Form::Element, Form::Markdown, Form::Hugo, Form::Mdx];
-
-    /// What it is called.
-    pub fn name(self) -> &'static str {
-        match self {
-            Form::Iframe => "any page",
-            Form::Element => "a page that may load a script",
-            Form::Markdown => "a README",
-            Form::Hugo => "Hugo",
-            Form::Mdx => "Docusaurus (MDX)",
-        }
-    }
-
-    /// A hint for the reader, or an empty text.
-    pub fn about(self) -> &'static str {
-        match self {
-            Form::Iframe | Form::Mdx => "",
-            Form::Element => {
-                "It is as high as what is in it, and as light or dark as the page around it."
-            }
-            Form::Markdown => {
-                "A picture with a link, for places that show nothing else. Not every run has a picture."
-            }
-            Form::Hugo => "The file below goes into your site once.",
-        }
-    }
-}
 
 /// A file that a snippet needs in the embedder's site.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -81,83 +32,93 @@ pub fn address(site: &str, query: &Query) -> String {
 
 /// A run as a snippet.
 pub fn snippet(site: &str, run: &Query, choices: &Choices) -> String {
-    let query = choices.query(run);
-    let address = address(site, &query);
-    let title = choices.name(run);
-    match choices.form {
-        Form::Element => {
-            let attributes: String = attributes(&query, choices)
-                .iter()
-                .map(|(name, value)| format!(" {name}=\"{}\"", attribute(value)))
-                .collect();
-            let script = attribute(&[site, VERSION, "embed.js"].concat());
-            format!(
-                "<script src=\"{script}\" async></script>\n<lock-simulator{attributes}>\n  \
-                 <a href=\"{}\">{}</a>\n</lock-simulator>\n",
-                attribute(&address),
-                element(&title)
-            )
-        }
-        Form::Iframe => iframe(&address, &title, run, "style=\"border: 0\""),
-        Form::Mdx => iframe(&address, &title, run, "style={{ border: 0 }}"),
-        Form::Markdown => {
-            let (title, address) = (markdown(&title), destination(&address));
-            // The picture would give the answer away.
-            match picture(&query).filter(|_| query.view.quiz.is_none()) {
-                Some(name) => {
-                    let file = destination(&[site, VERSION, "pictures/", &name, ".svg"].concat());
-                    format!("[![{title}]({file})]({address})\n")
-                }
-                None => format!("[{title}]({address})\n"),
-            }
-        }
-        Form::Hugo => {
-            let parameters: String = attributes(&query, choices)
-                .iter()
-                .map(|(name, value)| format!(" {name}={}", shortcode(value)))
-                .collect();
-            format!("{{{{< lock-simulator{parameters} >}}}}\n")
-        }
-    }
+    // The animation would give the answer away.
+    let is_link = choices.host == Host::Readme && choices.question.is_some();
+    let template =
+        if is_link { include_str!("templates/link.md") } else { choices.host.template() };
+    fill(template, site, run, choices)
 }
 
-/// The file that a snippet of this form needs, with the address of the simulator's site in it.
-pub fn file(form: Form, site: &str) -> Option<File> {
-    (form == Form::Hugo).then(|| File {
-        name: "layouts/shortcodes/lock-simulator.html",
-        text: include_str!("shortcode.html").replace(EXAMPLE, &attribute(site)),
-    })
+/// The file that the host needs once, if it needs one.
+pub fn file(site: &str, choices: &Choices) -> Option<File> {
+    let files = [
+        (
+            Host::Hugo,
+            "layouts/shortcodes/lock-simulator.html",
+            include_str!("templates/shortcode.html"),
+        ),
+        (Host::Next, "lock-simulator.d.ts", include_str!("templates/next.d.ts")),
+    ];
+    let (_, name, template) = files.into_iter().find(|(host, ..)| *host == choices.host)?;
+    Some(File { name, text: fill(template, site, &Query::default(), choices) })
+}
+
+/// A figure as one HTML file. `blank` is the site's `v1/single.html`; nothing, if it is another page.
+pub fn single_file(blank: &str, site: &str, run: &Query, choices: &Choices) -> Option<String> {
+    let (start, rest) = blank.split_once("<title>")?;
+    let (middle, end) = rest.split_once("</title>")?.1.split_once("<!--picture-->")?;
+    let head = fill(include_str!("templates/saved-head.html"), site, run, choices);
+    let body = fill(include_str!("templates/saved-body.html"), site, run, choices);
+    Some([start, &head, middle, &body, end].concat())
+}
+
+/// Replaces the placeholders of a template. It reads the template once, so that no title is taken
+/// for a placeholder.
+fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
+    let (query, title) = (choices.query(run), choices.name(run));
+    let printed = query.print();
+    // No character of a printed query needs escaping.
+    let attributes = |quoted_title: String| -> String {
+        let keys = printed.split('&').filter_map(|pair| pair.split_once('='));
+        let title = (!choices.title.trim().is_empty()).then(|| format!(" title={quoted_title}"));
+        keys.map(|(name, value)| format!(" {name}=\"{value}\"")).chain(title).collect()
+    };
+    let part = |part: &str| match part {
+        "address" => escape::attribute(&address(site, &query)),
+        "animation" => export::file_name(run, "gif"),
+        "attributes" => attributes(format!("\"{}\"", escape::text(&title))),
+        "height" => height(&query).to_string(),
+        "parameters" => attributes(escape::shortcode(&title)),
+        "picture" => show::file(
+            &show::plain(&Scene::of(&query, Place::Embedded), query.view.quiz),
+            Theme::Light,
+        ),
+        "query" => escape::attribute(&printed),
+        "script" => escape::attribute(&script(site, choices)),
+        "site" => escape::attribute(site),
+        "title" => escape::text(&title),
+        text => text.into(),
+    };
+    template.split('@').map(part).collect()
+}
+
+/// The address of the script that defines the element.
+fn script(site: &str, choices: &Choices) -> String {
+    match choices.package {
+        Some(name) => {
+            format!("https://cdn.jsdelivr.net/npm/{name}@{}/embed.js", env!("CARGO_PKG_VERSION"))
+        }
+        None => [site, VERSION, "embed.js"].concat(),
+    }
 }
 
 /// The height that a figure needs at any width, in pixels. It is at least `LEAST`, which is enough
 /// for the default run.
-pub fn height(run: &Query) -> u32 {
+pub fn height(query: &Query) -> u32 {
     /// The widths of a wide and of a narrow figure, each with the height of all that is above and
     /// below its picture, in pixels.
     const AROUND: [(f64, f64); 2] = [(676.0, 162.0), (336.0, 160.0)];
     const LEAST: u32 = 420;
-    let other = run.other().map(|other| Run::of(other.setup()));
-    let scene = Scene { other, place: Place::Embedded, ..Scene::new(run.setup(), None) };
+    let (scene, controls) = (Scene::of(query, Place::Embedded), query.view.controls);
     let heights = AROUND.map(|(width, around)| (scene.still(width).height + around) as u32);
-    heights.into_iter().fold(LEAST, u32::max).next_multiple_of(10)
-}
-
-fn iframe(address: &str, title: &str, run: &Query, style: &str) -> String {
-    format!(
-        "<iframe src=\"{}\" title=\"{}\"\n  width=\"100%\" height=\"{}\" {style} loading=\"lazy\">\
-         </iframe>\n",
-        attribute(address),
-        attribute(title),
-        height(run)
-    )
-}
-
-/// What is chosen, as attributes of the custom element: the keys of the query, and its title.
-fn attributes(query: &Query, choices: &Choices) -> Vec<(String, String)> {
-    let query_text = query.print();
-    let keys = query_text.split('&').filter_map(|pair| pair.split_once('='));
-    let title = (!choices.title.trim().is_empty()).then(|| ("title", choices.name(query)));
-    keys.map(|(name, value)| (name.into(), value.into()))
-        .chain(title.map(|(name, value)| (name.into(), value)))
-        .collect()
+    let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
+    let tools = if controls.has("tools") { 90 } else { 0 };
+    // Settings that the sentence does not name are listed below the verdict.
+    let is_listed = |name| !IN_SENTENCE.contains(&name) && name != schema::FAULTS.name;
+    let listed = KEYS.iter().filter(|key| key.has_control() && is_listed(key.name));
+    let settings = match listed.filter(|key| (key.get)(query) != key.default()).count() as u32 {
+        0 => 0,
+        count => 40 + 30 * count,
+    };
+    (heights.into_iter().fold(LEAST, u32::max) + sentence + tools + settings).next_multiple_of(10)
 }

@@ -2,20 +2,19 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
-import { expect, test, type Page } from "@playwright/test";
-import { Figure, FRAME, openHost, SCRIPT, told, words } from "../host";
+import { expect, test } from "@playwright/test";
+import { Figure, openHost, PACK, PROGRAM, SCRIPT, told, words } from "../host";
 import { axe, complaints, holdBack } from "../simulator";
 
 const RUN = 'service="redlock" scenario="clock-jump"';
 
-test("an element becomes a titled frame that loads late and is as high as its content", async ({ page, baseURL }) => {
+test("an element becomes a titled frame that is as high as its content", async ({ page, baseURL }) => {
   const heard = complaints(page);
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator ${RUN}></lock-simulator>`);
   const figure = new Figure(page);
   await figure.started();
   await expect(figure.says).toHaveText("A’s data is lost.");
   await expect(figure.frame).toHaveAttribute("title", "Distributed lock simulator: redlock, clock-jump");
-  await expect(figure.frame).toHaveAttribute("loading", "lazy");
   await expect(figure.link).toBeHidden();
   expect(heard).toEqual([]);
 });
@@ -56,17 +55,19 @@ test("every key of a link is an attribute, and general attributes of HTML are ig
   // An element is always embedded, so it ignores this key.
   keys.splice(keys.indexOf("embed"), 1);
   await openHost(page, baseURL!, SCRIPT);
-  // The values need not be valid, since the frame is never scrolled into view and never loads.
+  // The values need not be valid, since only the link is looked at.
   const source = await page.evaluate(async (keys) => {
     await customElements.whenDefined("lock-simulator");
     const element = document.createElement("lock-simulator");
+    // React and Vue would set a property of this name, and not the attribute.
+    if (keys.some((key) => key in element)) throw new Error("A key is a property of the element.");
     for (const key of keys) element.setAttribute(key, `some ${key}`);
     for (const name of ["id", "class", "style", "title", "lang", "dir", "slot", "part", "role", "tabindex"]) element.setAttribute(name, "other");
     for (const name of ["data-x", "aria-label", "onclick", "itemprop", "width", "height", "x-on:click", "hidden"]) element.setAttribute(name, "other");
     document.body.append(element);
-    return element.shadowRoot!.querySelector("iframe")!.src;
+    return element.shadowRoot!.querySelector("a")!.search;
   }, keys);
-  const query = Object.fromEntries(new URLSearchParams(source.slice(source.indexOf("#fit?") + "#fit?".length)));
+  const query = Object.fromEntries(new URLSearchParams(source));
   expect(query).toEqual(Object.fromEntries(keys.map((key) => [key, `some ${key}`])));
 });
 
@@ -74,7 +75,7 @@ test("an attribute overrides the same key of the whole query, and a switch needs
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" mark></lock-simulator>`);
   const figure = new Figure(page);
   await figure.started();
-  expect(await figure.query()).toBe("service=zookeeper&pause=3&mark=on");
+  await expect(figure.inside.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&mark=on&pause=3");
 });
 
 test("when attributes change, the frame shows another run and the page's history stays as it is", async ({ page, baseURL }) => {
@@ -148,7 +149,7 @@ test("the page gets the answer to a question, and only then how the run ends", a
   expect(await told(page)).toEqual([
     ["one", "ready", {}],
     ["one", "change", { query: "quiz=stored", headline: null }],
-    ["one", "answer", { question: "stored", answer: "B", right: "A", correct: false }],
+    ["one", "answer", { query: "", question: "stored", answer: "B", right: "A", correct: false }],
     ["one", "change", { query: "", headline: "corrupted" }],
   ]);
 });
@@ -194,7 +195,7 @@ test("a height that is no number changes nothing, and others are kept between 10
 
 for (const width of [700, 360]) {
   test(`in a place of ${width} px, nothing moves when a figure loads, or when it starts`, async ({ page, baseURL }) => {
-    const come = await holdBack(page, FRAME);
+    const come = await holdBack(page, PACK);
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator style="width: ${width}px"></lock-simulator><p>After.</p>`);
     const figure = new Figure(page);
     const top = async () => (await page.getByText("After.").boundingBox())!.y;
@@ -227,14 +228,16 @@ test("a figure has the colours of the page around it, also when a reader switche
   expect(await ground(two)).toBe(light);
 });
 
-test("a page that allows only this site's scripts, frames and pictures has figures", async ({ page, baseURL }) => {
-  const heard = complaints(page);
-  const site = "https://your.host/locks/";
-  const policy = `default-src 'none'; script-src ${site}v1/embed.js; frame-src ${site}; img-src ${site} data:; require-trusted-types-for 'script'`;
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator service="zookeeper"></lock-simulator>`, policy);
-  await new Figure(page).started();
-  expect(heard).toEqual([]);
-});
+for (const more of ["", "; require-trusted-types-for 'script'", " 'unsafe-inline'", " 'unsafe-inline' 'wasm-unsafe-eval'"]) {
+  test(`a page that allows only this site's frames and script${more} has figures`, async ({ page, baseURL }) => {
+    const policy = `default-src 'none'; frame-src https://your.host/locks/; script-src https://your.host/locks/v1/embed.js${more}`;
+    await openHost(page, baseURL!, `${SCRIPT}<lock-simulator service="zookeeper"></lock-simulator>`, policy);
+    const figure = new Figure(page);
+    await figure.started();
+    await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
+    await expect(figure.says).toHaveText("Nothing is lost.");
+  });
+}
 
 test("a page in a sandbox without an origin has figures that start", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3"></lock-simulator>`, "sandbox allow-scripts");
@@ -257,7 +260,7 @@ test("a script that cannot find its own address says so", async ({ page, baseURL
   await openHost(page, baseURL!, "");
   const failing = page.waitForEvent("pageerror");
   await page.addScriptTag({ content: script });
-  expect((await failing).message).toContain("no script or resource of this page has an address that ends with /v1/embed.js");
+  expect((await failing).message).toContain("embed.js has to be loaded from its address");
 });
 
 test("if the script cannot be loaded, the element shows the content that the page gave it", async ({ page, baseURL }) => {
@@ -266,52 +269,45 @@ test("if the script cannot be loaded, the element shows the content that the pag
   await expect(page.getByRole("link", { name: "A link to the run" })).toBeVisible();
 });
 
-/** Moves the clock on until the element gives up, and returns the figure. */
-async function waitUntilGivenUp(page: Page) {
+test("a figure that cannot load shows its name and a link, and tries again when it changes", async ({ page, baseURL }) => {
+  await page.route(PACK, (route) => route.abort());
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator storage="fencing"></lock-simulator>`);
   const figure = new Figure(page);
-  const says = async () => {
-    await page.clock.runFor(2000);
-    return figure.status.textContent();
-  };
-  await expect.poll(says, { intervals: [100], timeout: 30_000 }).toBe("The simulator could not be loaded here.");
+  await expect(figure.status).toHaveText("The simulator could not be loaded here.");
   await expect(figure.frame).toBeHidden();
-  expect(await words(page)).toEqual(["failure"]);
-  return figure;
-}
-
-for (const { run, picture } of [
-  { run: "", picture: "etcd-pause.svg" },
-  { run: 'service="chubby" scenario="failover" storage="fencing" theme="dark"', picture: "chubby-failover-fencing.svg" },
-  { run: 'storage="conditional"', picture: undefined },
-  { run: 'quiz="holder"', picture: undefined },
-]) {
-  test(`if <lock-simulator ${run}> cannot load its figure, it shows ${picture ?? "its name"} and a link`, async ({ page, baseURL }) => {
-    await page.clock.install();
-    await page.route(FRAME, (route) => route.abort());
-    await openHost(page, baseURL!, `${SCRIPT}<lock-simulator ${run}></lock-simulator>`);
-    const figure = await waitUntilGivenUp(page);
-    await expect(figure.link).toBeVisible();
-    expect(await axe(page, "lock-simulator")).toEqual([]);
-    if (!picture) return expect(figure.picture).toHaveCount(0);
-    await expect(figure.picture).toHaveAttribute("src", new URL(`v1/pictures/${picture}`, baseURL).href);
-    await expect.poll(() => figure.picture.evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(300);
-  });
-}
-
-test("a figure that loads late replaces the message that it could not be loaded", async ({ page, baseURL }) => {
-  await page.clock.install();
-  const come = await holdBack(page, FRAME);
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
-  const figure = await waitUntilGivenUp(page);
-  come();
-  await page.clock.resume();
+  await expect(figure.link).toHaveAttribute("href", `${baseURL}?storage=fencing`);
+  expect(await axe(page, "lock-simulator")).toEqual([]);
+  await page.unroute(PACK);
+  await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
   await figure.started();
-  await expect(figure.status).toBeHidden();
   expect(await words(page)).toEqual(["failure", "ready", "change"]);
 });
 
+test("a figure that cannot run never shows another run than the one asked for", async ({ page, baseURL }) => {
+  await page.route(PROGRAM, (route) => route.abort());
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
+  const figure = new Figure(page);
+  await figure.started();
+  await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
+  await expect(figure.inside.getByText("The simulator did not start.")).toBeVisible();
+  await expect(figure.inside.locator(".stage, .cap")).toHaveCount(0);
+});
+
+test("far below, usual and eager figures are ready for paper, and others load when a reader comes", async ({ page, baseURL }) => {
+  const figures = ['id="usual"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map((it) => `<lock-simulator ${it}></lock-simulator>`);
+  await openHost(page, baseURL!, `${SCRIPT}<div style="height: 9000px"></div>${figures.join("")}`);
+  const [usual, eager, lazy] = ["#usual", "#eager", "#lazy"].map((id) => new Figure(page, id));
+  await usual.started();
+  await eager.started();
+  await page.emulateMedia({ media: "print" });
+  for (const shown of [usual.inside.locator(".still:visible svg"), eager.inside.locator("canvas"), lazy.link]) await expect(shown).toBeVisible();
+  await page.emulateMedia({ media: "screen" });
+  await lazy.element.scrollIntoViewIfNeeded();
+  await lazy.started();
+});
+
 test("on paper, a figure that has not loaded is only as high as its name and link", async ({ page, baseURL }) => {
-  await page.route(FRAME, () => {});
+  await page.route(PACK, () => {});
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3" height="900"></lock-simulator>`);
   const figure = new Figure(page);
   await expect(figure.status).toBeVisible();

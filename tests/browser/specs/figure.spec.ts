@@ -22,7 +22,7 @@ test("a usual run is a picture until somebody touches it, and then stays where i
   await page.mouse.move(100, 100);
   await page.mouse.wheel(0, 10);
   await page.waitForLoadState("networkidle");
-  expect(files).not.toContain("lock-simulator_bg.wasm");
+  expect(files).not.toContain("program.js");
   const place = async () => (await page.locator(".strip").boundingBox())!.y;
   const before = await place();
   await page.getByRole("button", { name: "Save B’s data" }).click();
@@ -122,16 +122,16 @@ test("the arrow leads to the same run in the simulator, with its question", asyn
   }
 });
 
-test("if the program cannot be loaded, the picture stays, and a link tries again", async ({ page }) => {
-  await page.route("**/*.wasm", (route) => route.abort());
+test("if the program cannot be loaded, the picture stays, and a button tries again", async ({ page }) => {
+  await page.route("**/program.js", (route) => route.abort());
   await page.goto("v1/");
   await says(page).click();
   await expect(page.getByText("The simulator did not start.")).toBeVisible();
   await expect(page.locator(".still:visible svg")).toBeVisible();
   await page.goto("v1/?pause=3");
   await expect(page.getByText("The simulator did not start.")).toBeVisible();
-  await page.unroute("**/*.wasm");
-  await page.getByRole("link", { name: "Try again" }).click();
+  await page.unroute("**/program.js");
+  await page.getByRole("button", { name: "Try again" }).click();
   await expect(says(page)).toHaveText("Nothing is lost.");
 });
 

@@ -9,14 +9,14 @@ test.use({
   },
 });
 
-test("without JavaScript, an element shows the link in it, and a plain frame shows a picture and a sentence", async ({ page, baseURL }) => {
+test("without JavaScript, an element shows the link in it, and a plain frame shows a sentence and no other run", async ({ page, baseURL }) => {
   const html = `${SCRIPT}<lock-simulator><a href="#run">A link to the run</a></lock-simulator>
     <iframe src="https://your.host/locks/v1/?service=redlock" width="700" height="420"></iframe>`;
   await page.goto(hostAddress(baseURL!, `/page?${new URLSearchParams({ html })}`));
   await expect(page.getByRole("link", { name: "A link to the run" })).toBeVisible();
   const instead = page.frameLocator("iframe").locator("noscript");
   await expect(instead.locator("p")).toContainText("needs JavaScript");
-  await expect.poll(() => instead.locator("img").evaluate((image: HTMLImageElement) => image.naturalWidth)).toBeGreaterThan(300);
+  await expect(page.frameLocator("iframe").locator("img, svg")).toHaveCount(0);
 });
 
 test("without JavaScript there are the picture, the steps, the table and the article, and no dead controls", async ({ page }) => {

@@ -437,6 +437,9 @@ test("the run can be put into another page, and looks there as in the preview", 
   await page.getByRole("button", { name: "Share" }).click();
   const snippet = page.getByRole("textbox", { name: "Snippet" });
   await page.getByText("Put it into your own page").click();
+  await expect(snippet).toHaveValue(/<lock-simulator /);
+  await expect(page.getByRole("combobox", { name: "Script from" })).toHaveCount(process.env.NPM_PACKAGE ? 1 : 0);
+  await page.getByRole("combobox", { name: "For", exact: true }).selectOption("an iframe");
   await expect(snippet).toHaveValue(new RegExp(`^<iframe src="${baseURL}v1/\\?service=redis" title="Redis: A freezes"`));
   const preview = page.frameLocator(".preview iframe");
   await expect(preview.locator(".cap")).toHaveText("B’s data is lost.");
@@ -447,8 +450,8 @@ test("the run can be put into another page, and looks there as in the preview", 
   await expect(snippet).toHaveValue(/\?service=redis&amp;controls=none&amp;quiz=stored" title="Guess!"/);
   await expect(preview.locator(".cap")).toHaveText("What will be stored?");
   expect(await page.evaluate(() => history.length)).toBe(before);
-  await page.getByRole("combobox", { name: "For", exact: true }).selectOption("a page that may load a script");
-  await expect(snippet).toHaveValue(/^<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/);
+  await page.getByRole("combobox", { name: "For", exact: true }).selectOption("plain HTML");
+  await expect(snippet).toHaveValue(/^<div>\n<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/);
   await page.getByRole("combobox", { name: "For", exact: true }).selectOption("Hugo");
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
 });

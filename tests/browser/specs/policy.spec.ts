@@ -1,28 +1,31 @@
 // The content security policy of the pages. A script in a link must stay text.
 
+import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test, type Page } from "@playwright/test";
+import { serveFolder } from "../host";
 import { DIST } from "../release";
 import { complaints, open, says } from "../simulator";
 
 const PAGES = readdirSync(DIST)
   .filter((name) => name.endsWith(".html"))
-  .concat("v1/index.html");
+  .concat("v1/index.html", "v1/single.html");
 
 for (const name of PAGES) {
-  test(`${name} begins with its policy, has no scripts inside, and loads nothing from elsewhere`, async ({ page }) => {
+  test(`${name} begins with its policy, has no scripts inside but the one that it names, and loads nothing from elsewhere`, async ({ page }) => {
     const { policy, scripts, foreign } = await page.evaluate((html) => {
       const document = new DOMParser().parseFromString(html, "text/html");
       const loaded = [...document.querySelectorAll("[src], link:not([rel=canonical], [rel=alternate])")];
       const addresses = loaded.map((element) => element.getAttribute("src") ?? element.getAttribute("href") ?? "");
       return {
         policy: document.head.firstElementChild!.getAttribute("content"),
-        scripts: [...document.scripts].filter((script) => script.textContent).length,
+        scripts: [...document.scripts].filter((it) => it.text && it.type !== "application/json").map((it) => it.text),
         foreign: addresses.filter((address) => /^(?!data:)([a-z]+:|\/)/i.test(address)),
       };
     }, readFileSync(DIST + name, "utf8"));
-    expect(policy).toMatch(/^default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; /);
-    expect({ scripts, foreign }).toEqual({ scripts: 0, foreign: [] });
+    expect(policy).toMatch(/^default-src 'none'; script-src ('self' )?'wasm-unsafe-eval'( 'sha256-\S+')?; /);
+    for (const script of scripts) expect(policy).toContain(createHash("sha256").update(script).digest("base64"));
+    expect(foreign).toEqual([]);
   });
 }
 
@@ -94,10 +97,10 @@ for (const place of ["./", "v1/"]) {
   });
 }
 
-test("a figure runs in a sandbox without an origin", async ({ page, baseURL }) => {
+test("a figure runs in a sandbox without an origin, from a server without CORS", async ({ page, baseURL }) => {
   const heard = await watch(page);
   const origin = new URL(baseURL!).origin.replace("127.0.0.1", "localhost");
-  const frame = `<iframe title="Redlock" width="640" height="900" sandbox="allow-scripts" src="${baseURL}v1/?service=redlock"></iframe>`;
+  const frame = `<iframe title="Redlock" width="640" height="900" sandbox="allow-scripts" src="${await serveFolder(page, DIST)}v1/?service=redlock"></iframe>`;
   await page.goto(`${origin}/page?${new URLSearchParams({ html: `<!doctype html><title>A post</title><link rel="icon" href="data:,">${frame}` })}`);
   const inside = page.frameLocator("iframe");
   await inside.locator(".cap").click();

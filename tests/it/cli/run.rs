@@ -123,3 +123,13 @@ fn a_link_is_a_query_or_a_whole_address() {
 fn a_run_is_printed_as_svg() {
     assert!(printed("run", &["--format", "svg"]).starts_with("<svg "));
 }
+
+#[test]
+fn a_run_is_printed_as_png_and_its_story_as_gif() {
+    let file = |format| locksim("run", &["scenario=crash", "--format", format]).stdout;
+    assert_eq!(resvg::tiny_skia::Pixmap::decode_png(&file("png")).expect("a PNG").width(), 1_680);
+    let story = file("gif");
+    let frames = gif::Decoder::new(story.as_slice()).expect("a GIF").into_iter();
+    let delays: Vec<u16> = frames.map(|frame| frame.expect("a frame").delay).collect();
+    assert!(delays.len() > 20 && delays.iter().sum::<u16>() > 1_000, "{delays:?}");
+}

@@ -3,38 +3,21 @@
 use std::collections::BTreeSet;
 
 use lock_simulator::link::KEYS;
-use lock_simulator::link::schema::{ASK, COMPARE, EMBED, QUIZ};
-use lock_simulator::sim::ServiceKind;
-use lock_simulator::site::{ATTRIBUTES, EVENTS, guide, presets};
+use lock_simulator::link::schema::COMPARE;
+use lock_simulator::site::{ATTRIBUTES, EVENTS, guide};
 
 const REFERENCE: [&str; 2] =
     [include_str!("../../../docs/links.md"), include_str!("../../../docs/embedding.md")];
 /// The script of the custom element, and that of the figure's page.
-const SCRIPTS: [&str; 2] =
-    [include_str!("../../../assets/v1/embed.js"), include_str!("../../../assets/v1/figure.js")];
+const SCRIPTS: [&str; 2] = [
+    include_str!("../../../assets/package/element.js"),
+    include_str!("../../../assets/v1/figure.js"),
+];
 
 /// The text between two others, of which the first occurs once.
 fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
     let [_, rest] = text.split(start).collect::<Vec<_>>()[..] else { panic!("{start} once") };
     rest.split(end).next().unwrap_or_default()
-}
-
-#[test]
-fn the_element_knows_which_runs_have_pictures() {
-    let presets = presets();
-    let has_tokens = |word: &&str| presets.contains_key(&format!("{word}-pause-fencing"));
-    let with_tokens: Vec<&str> =
-        ServiceKind::ALL.iter().map(|service| service.word()).filter(has_tokens).collect();
-    assert_eq!(between(SCRIPTS[0], r"/^(\w+-any|(", ")-fencing)$/.test("), with_tokens.join("|"));
-    // These keys make no difference to a picture. The three others hide it or lead to another page.
-    let of_view = KEYS.iter().filter(|key| !key.is_of_run());
-    let harmless = of_view
-        .map(|key| key.name)
-        .filter(|name| ![EMBED.name, QUIZ.name, ASK.name].contains(name));
-    let drawn: BTreeSet<&str> =
-        ["service", "scenario", "storage"].into_iter().chain(harmless).collect();
-    let keys = between(SCRIPTS[0], "const DRAWN = [", "];").split(", ");
-    assert_eq!(keys.map(|key| key.trim_matches('"')).collect::<BTreeSet<_>>(), drawn);
 }
 
 #[test]
@@ -66,7 +49,13 @@ fn figure_element_and_guide_speak_of_the_same_events() {
     let heard = between(element, "/^lock-simulator:(", ")$/").split('|');
     assert_eq!(heard.collect::<BTreeSet<_>>(), words);
     let told = figure.split(" tell(\"").skip(1).filter_map(|call| call.split('"').next());
+    // These are between the element and its frame only.
+    let told = told.filter(|word| !["hello", "key"].contains(word));
     assert_eq!(told.collect::<BTreeSet<_>>(), words);
+    let types = include_str!("../../../assets/package/index.d.ts");
+    for word in words.iter().filter(|&&word| word != "height") {
+        assert!(types.contains(&format!("\"lock-simulator:{word}\"")), "{word}");
+    }
     for attribute in ATTRIBUTES {
         let name = attribute.name;
         let taken = [format!("this.getAttribute(\"{name}\")"), format!("this.{name} ")];

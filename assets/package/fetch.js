@@ -1,0 +1,36 @@
+// Replaces `fetch` in a packed page, and answers from the packs.
+import { PACKS } from "build:packs";
+import { cached, loadScript } from "./packs.js";
+
+const saved = JSON.parse(document.getElementById("packs")?.textContent ?? "null");
+
+const askElement = (name) =>
+  new Promise((resolve) => {
+    const type = "lock-simulator:pack";
+    addEventListener("message", ({ source, data }) => source === parent && data?.type === type && data.name === name && resolve(data.pack));
+    parent.postMessage({ type, name }, "*");
+  });
+
+function load(name) {
+  if (saved) return saved[name];
+  // A pack is code. So only a frame that an element has written takes one from the page around it.
+  return "element" in document.documentElement.dataset ? askElement(name) : loadScript(name, location.href);
+}
+
+const unpack = cached(async (name) => {
+  const pack = await load(name);
+  if (!pack) throw new Error(`The pack ${name} could not be loaded.`);
+  const gzip = Uint8Array.fromBase64?.(pack.gzip) ?? Uint8Array.from(atob(pack.gzip), (letter) => letter.charCodeAt(0));
+  const stream = new Response(gzip).body.pipeThrough(new DecompressionStream("gzip"));
+  return { bytes: await new Response(stream).arrayBuffer(), ranges: pack.ranges };
+});
+
+export async function fetch(address) {
+  const file = `${address}`.split("/").at(-1);
+  const [stem] = file.split(".");
+  const name = PACKS.includes(stem) ? stem : !file.endsWith(".html") && "program";
+  const pack = name && (await unpack(name));
+  const range = pack && pack.ranges[file];
+  if (!range) return new Response(null, { status: 404 });
+  return new Response(pack.bytes.slice(...range), { headers: file.endsWith(".wasm") ? { "Content-Type": "application/wasm" } : {} });
+}

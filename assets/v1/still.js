@@ -1,0 +1,25 @@
+// The usual runs are static HTML, so that a page with figures loads no program until one is touched.
+
+// The keys of a usual run with their defaults, in the order in which the program prints them.
+const USUAL = { service: "etcd", scenario: "pause", storage: "any", theme: "auto", controls: undefined, quiz: "none" };
+
+/** The figure of a query as an element, or nothing if it needs the program. */
+export async function still(query) {
+  const given = [...new URLSearchParams(query)];
+  const run = { ...USUAL, ...Object.fromEntries(given) };
+  const { service, scenario, storage, theme, controls, quiz } = run;
+  // Only the program can explain a mistake.
+  if (!given.every(([key, value]) => Object.hasOwn(USUAL, key) && /^[a-z-]+$/.test(value))) return;
+  if (!["auto", "light", "dark"].includes(theme) || ![undefined, "none"].includes(controls)) return;
+  const response = await fetch(`${service}-${scenario}-${storage}.${quiz}.html`);
+  if (!response.ok) return;
+  const holder = Object.assign(document.createElement("div"), { innerHTML: await response.text() });
+  const figure = holder.firstElementChild;
+  figure.dataset.shown = new URLSearchParams(Object.entries(run).filter(([key, value]) => value !== USUAL[key]));
+  if (controls) {
+    figure.querySelector(".act")?.remove();
+    for (const field of figure.querySelectorAll(".tale input"))
+      field.replaceWith(Object.assign(document.createElement("b"), { textContent: field.value }));
+  }
+  return figure;
+}

@@ -1,0 +1,22 @@
+// Made from src/link/schema.rs by cargo xtask codegen.
+
+/** The keys of a link, as attributes. */
+export interface Keys {
+{%- for key in crate::link::KEYS %}
+  /** {{ key.help }} */
+  {{ key.name }}?: {% if let Kind::Choice(words) = key.kind -%}
+  "{{ words.join("\" | \"") }}"
+  {%- else if let Kind::Switch = key.kind -%}
+  boolean | "on" | "off"
+  {%- else -%}
+  string | number
+  {%- endif %};
+{%- endfor %}
+  /** A second run, shown below this one. */
+  compare?: string;
+{%- for attribute in ATTRIBUTES %}
+  /** {{ attribute.meaning }} */
+  {{ attribute.name }}?: string | number;
+{%- endfor %}
+}
+

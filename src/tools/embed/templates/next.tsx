@@ -1,0 +1,4 @@
+<div>
+  <script src="@script@" async></script>
+  <lock-simulator@attributes@ style={{ display: "block", minHeight: @height@ }}><a href="@address@">@title@</a></lock-simulator>
+</div>

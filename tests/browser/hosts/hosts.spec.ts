@@ -1,0 +1,153 @@
+// Pastes what Share gives into the sites in tests/hosts, builds them, and uses their figures.
+
+import { execSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test, type Page } from "@playwright/test";
+import { Figure, openShare, serveFolder, unpackPackage } from "../host";
+
+const ROOT = fileURLToPath(new URL("../../hosts/", import.meta.url));
+
+type Host = {
+  /** As Share calls it. */
+  name: string;
+  /** The file below `sites` that gets the snippets. */
+  post: string;
+  build?: string;
+  /** Where the build writes the site. */
+  out?: string;
+  /** What a reader presses to make it dark. */
+  dark?: string[];
+  hasRouter?: boolean;
+  /** Whether its page `bundled` imports the npm package. */
+  hasBundler?: boolean;
+};
+
+const HOSTS: Host[] = [
+  { name: "plain HTML", post: "html/index.html" },
+  { name: "Astro", post: "astro/src/pages/index.md", build: "npx astro build", out: "dist", hasRouter: true, hasBundler: true },
+  { name: "Docusaurus", post: "docusaurus/src/pages/index.md", build: "npx docusaurus build", out: "build", dark: ["[class*=colorModeToggle] button"], hasRouter: true, hasBundler: true },
+  { name: "Hugo", post: "hugo/content/_index.md", build: "hugo --config hugo.toml", out: "public" },
+  { name: "Jekyll", post: "jekyll/index.md", build: "jekyll build", out: "_site" },
+  { name: "Jupyter", post: "jupyter/index.ipynb", build: "python3 -m nbconvert --execute --to html index.ipynb" },
+  { name: "mdBook", post: "mdbook/src/index.md", build: "mdbook build", out: "book", dark: ["#mdbook-theme-toggle", "#mdbook-theme-navy"] },
+  { name: "MkDocs Material", post: "mkdocs/docs/index.md", build: "python3 -m mkdocs build", out: "site", dark: ["label[title=Dark]"], hasRouter: true },
+  { name: "Moodle", post: "moodle/page.html" },
+  { name: "Next.js with TypeScript", post: "next/app/page.tsx", build: "npx next build", out: "out", hasRouter: true, hasBundler: true },
+  { name: "reveal.js", post: "reveal/index.html", build: "cp -r ../../node_modules/reveal.js/dist ." },
+  { name: "VitePress", post: "vitepress/index.md", build: "npx vitepress build", out: ".vitepress/dist", dark: [".VPNavBarAppearance button"], hasRouter: true },
+];
+
+const TITLE = 'A "late" <b>write</b> & *more* {{ x }} {% y %} $1 $2';
+const FIGURES = [
+  { run: "scenario=custom&faults=pause:A:work~0.25:8,cut:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, says: /data is lost/ },
+  { run: "storage=fencing", says: "B’s data is safe." },
+  { run: "service=redis", choices: { "It asks readers": "what will be stored" }, says: "What will be stored?" },
+];
+
+/** Copies a host's site, and pastes the figures into it. Returns its folder. */
+async function paste(page: Page, { name, post }: Host): Promise<string> {
+  const [id] = post.split("/");
+  const folder = join(ROOT, "built", id);
+  rmSync(folder, { recursive: true, force: true });
+  cpSync(join(ROOT, "sites", id), folder, { recursive: true });
+  const snippets = [];
+  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { For: name, ...choices }, title));
+  for (const needed of await page.locator(".embedding label:has(textarea)").all()) {
+    const file = join(folder, (await needed.textContent())!);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, await needed.getByRole("textbox").inputValue());
+  }
+  const cell = (source: string) => ({ cell_type: "code", source, metadata: {}, outputs: [], execution_count: null });
+  const pasted = name === "Jupyter" ? JSON.stringify(snippets.map(cell)) : snippets.join("\n");
+  const file = join(ROOT, "built", post);
+  writeFileSync(file, readFileSync(file, "utf8").replace("FIGURES", () => pasted));
+  return folder;
+}
+
+const frames = (page: Page, { name }: Host) =>
+  name === "Moodle" ? page.frameLocator("#course").locator("iframe") : page.locator("lock-simulator iframe");
+
+async function playAll(page: Page, host: Host) {
+  await expect(frames(page, host)).toHaveCount(3);
+  for (const [at, { says }] of FIGURES.entries()) {
+    const frame = frames(page, host).nth(at);
+    await frame.evaluate((it) => it.scrollIntoView({ block: "center" }));
+    const inside = frame.contentFrame();
+    await expect(inside.locator(".cap")).toHaveText(says);
+    await inside.getByRole("button", { name: "Play the story" }).click();
+    await expect(inside.locator(".playing .cap")).toContainText("A gets the lock");
+    await inside.getByRole("button", { name: "Pause" }).click();
+    // The focus is in the figure, and the deck still has to turn.
+    if (host.name === "reveal.js") await page.keyboard.press("PageDown");
+  }
+}
+
+/** Opens a post, and returns the sum of its layout shifts. The script comes after the first paint. */
+async function layoutShift(page: Page, host: Host, address: string): Promise<number> {
+  await page.route("**/embed.js", (route) => void setTimeout(() => route.continue().catch(() => {}), 500));
+  await page.goto(address);
+  await expect(frames(page, host).first().contentFrame().locator(".also p")).toBeVisible();
+  await page.waitForLoadState("networkidle");
+  return page.evaluate(() => {
+    const observer = new PerformanceObserver(() => {});
+    observer.observe({ type: "layout-shift", buffered: true });
+    return observer.takeRecords().reduce((sum, shift: any) => sum + shift.value, 0);
+  });
+}
+
+for (const host of HOSTS) {
+  test(`figures work as pasted into ${host.name}`, async ({ page }, testInfo) => {
+    const cwd = await paste(page, host);
+    const address = await serveFolder(page, join(cwd, host.out ?? ""));
+    if (host.hasBundler) unpackPackage(join(ROOT, "built"));
+    const JUPYTER_PATH = `${process.env.PYTHONPATH}/share/jupyter`;
+    const env = { ...process.env, JUPYTER_PATH, HOST_ADDRESS: address, ASTRO_TELEMETRY_DISABLED: "1", NEXT_TELEMETRY_DISABLED: "1" };
+    if (host.build) execSync(`${host.build} >&2`, { cwd, env, stdio: "pipe" });
+
+    // Some hosts load fonts or MathJax from the internet.
+    await page.route(/^https:/, (route) => route.abort());
+    const errors: Error[] = [];
+    page.on("pageerror", (error) => errors.push(error));
+    for (const width of [390, 1280]) {
+      await page.setViewportSize({ width, height: 1000 });
+      const shift = await layoutShift(page, host, address);
+      console.log(`${host.name} at ${width} px: layout shift ${shift.toFixed(4)}`);
+      expect.soft(shift).toBeLessThan(0.02);
+    }
+    await expect(frames(page, host).first()).toHaveAttribute("title", TITLE);
+    await playAll(page, host);
+
+    if (host.hasRouter) {
+      // First the script is new to the page, and then it is there already.
+      await page.goto(`${address}other${host.name === "MkDocs Material" ? "/" : ""}`, { waitUntil: "networkidle" });
+      const loaded = await page.evaluate(() => performance.timeOrigin);
+      for (const links of [["To the post"], ["Elsewhere", "To the post"]]) {
+        for (const name of links) await page.getByRole("link", { name }).click();
+        await playAll(page, host);
+      }
+      expect(await page.evaluate(() => performance.timeOrigin), "no page was loaded").toBe(loaded);
+    }
+
+    if (host.dark) {
+      const root = frames(page, host).first().contentFrame().locator("html");
+      await expect(root).toHaveAttribute("data-theme", "light");
+      await page.evaluate(() => scrollTo(0, 0));
+      for (const control of host.dark) await page.locator(control).click();
+      await expect(root).toHaveAttribute("data-theme", "dark");
+    }
+    await page.screenshot({ path: testInfo.outputPath("post.png") });
+
+    if (host.name === "reveal.js") {
+      await page.goto(`${address}?print-pdf`);
+      for (const at of FIGURES.keys()) await new Figure(page, `.pdf-page lock-simulator >> nth=${at}`).started();
+      await page.pdf({ path: testInfo.outputPath("deck.pdf"), preferCSSPageSize: true, printBackground: true });
+    }
+    if (host.hasBundler) {
+      await page.goto(`${address}bundled`);
+      await expect(new Figure(page).says).toHaveText("Nothing is lost.");
+    }
+    expect(errors).toEqual([]);
+  });
+}

@@ -1,0 +1,6 @@
+"use client";
+import "lock-simulator";
+
+export default function Bundled() {
+  return <lock-simulator pause={3} />;
+}
