@@ -7,8 +7,10 @@ const queue = [];
 const recording = new AbortController();
 let isTyping = false;
 
-export function showWaiting() {
+export function showWaiting(query) {
   place.classList.add("waiting");
+  // The static run could give the answer to a question away.
+  if (new URLSearchParams(query).has("quiz")) place.querySelector(".lk").dataset.asking = "";
   place.querySelector(".cap").textContent = "Loading your run …";
   place.querySelector(".why").textContent = "";
 }

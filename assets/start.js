@@ -33,5 +33,5 @@ async function keepOffline() {
 }
 
 const first = document.getElementById("simulator").innerHTML;
-if (location.search.length > 1) showWaiting();
+if (location.search.length > 1) showWaiting(query);
 load().then(() => keepOffline().catch(() => {}), (error) => showFailure(error, first));

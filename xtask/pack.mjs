@@ -92,6 +92,11 @@ for (const name of PACKS)
 rmSync(join(site, "v1"), { recursive: true });
 write(join(site, "v1"), { ...element, "index.html": FIGURE, "single.html": await figure(program) });
 
+const exercises = text(source("assets/exercises.html"))
+  .replace("icon.svg", "data:,")
+  .replace(/<a href="\.\/">.*?<\/a>/, (link) => SITE_ADDRESS && link.replace("./", SITE_ADDRESS));
+write(site, { "lock-exercises.html": await inline(exercises, "assets/package/exercises.js", program) });
+
 if (npm) {
   const name = NPM_PACKAGE || "lock-simulator";
   const manifest = {

@@ -161,7 +161,7 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
     if (type === "lock-simulator:hello") this.#greet();
     if (type === "lock-simulator:pack") this.#deliver(detail.name);
     if (type === "lock-simulator:key") this.#press(detail);
-    const [, word] = /^lock-simulator:(height|ready|change|answer|failure)$/.exec(type) ?? [];
+    const [, word] = /^lock-simulator:(height|ready|change|answer|exercise|failure)$/.exec(type) ?? [];
     if (word === "ready") {
       this.#place.dataset.state = "shown";
       this.#need();

@@ -24,6 +24,7 @@ declare global {
     "lock-simulator:ready": CustomEvent<object>;
     "lock-simulator:change": CustomEvent<{ query: string; headline: string | null }>;
     "lock-simulator:answer": CustomEvent<{ query: string; question: string; answer: string; right: string; correct: boolean }>;
+    "lock-simulator:exercise": CustomEvent<{ exercise: number; solved: boolean; query: string }>;
     "lock-simulator:failure": CustomEvent<object>;
   }
 }

@@ -30,14 +30,15 @@ function measure() {
 
 let told = {};
 function look() {
-  const { shown, headline = null, answer } = place.querySelector("[data-shown]")?.dataset ?? {};
+  const { shown, headline = null, answer, exercise } = place.querySelector("[data-shown]")?.dataset ?? {};
   const before = told;
-  told = { shown, headline, answer, hasFailed: "failed" in root.dataset };
+  told = { shown, headline, answer, exercise, hasFailed: "failed" in root.dataset };
   measure();
   if (told.hasFailed && !before.hasFailed) tell("failure");
   if (shown === undefined) return;
   if (before.shown === undefined) tell("ready");
   if (answer && answer !== before.answer) tell("answer", JSON.parse(answer));
+  if (exercise && exercise !== before.exercise) tell("exercise", JSON.parse(exercise));
   if (shown !== before.shown || headline !== before.headline) tell("change", { query: shown, headline });
 }
 
@@ -65,7 +66,9 @@ async function command(name, argument = "") {
 }
 
 async function show(query) {
-  if ("failed" in root.dataset) return location.reload();
+  // An exercise and a run have no part of the page in common.
+  const isOtherKind = isRunning && new URLSearchParams(query).get("exercise") > 0 !== Boolean(place.querySelector(".course"));
+  if (isOtherKind || "failed" in root.dataset) return location.reload();
   place.dataset.figure = query;
   paint();
   if (isRunning) return command("show", query);
@@ -75,7 +78,7 @@ async function show(query) {
     place.replaceChildren(figure);
     place.classList.remove("waiting");
   } else {
-    showWaiting();
+    showWaiting(query);
     run();
   }
 }
@@ -107,8 +110,9 @@ root.toggleAttribute("data-fit", parent !== window && (isInElement || location.h
 root.toggleAttribute("data-no-site", !document.baseURI.startsWith("http"));
 document.querySelector(".failure button").onclick = () => location.reload();
 
-const attributeFilter = ["data-shown", "data-headline", "data-answer"];
-new MutationObserver(look).observe(place, { childList: true, subtree: true, attributeFilter });
+const attributeFilter = ["data-shown", "data-headline", "data-answer", "data-exercise"];
+// A new canvas has a wrong height until the program's effects have painted it.
+new MutationObserver(() => setTimeout(look)).observe(place, { childList: true, subtree: true, attributeFilter });
 new MutationObserver(look).observe(root, { attributeFilter: ["data-failed"] });
 new ResizeObserver(measure).observe(root);
 touched().then(run);

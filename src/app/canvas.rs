@@ -13,7 +13,11 @@ const PAPER: f64 = 718.0;
 
 /// The picture as sharp as the screen can show it, in the colours of the page.
 #[component]
-pub fn Canvas(page: Page) -> impl IntoView {
+pub fn Canvas(
+    page: Page,
+    /// How many times as large as it is drawn the picture is shown.
+    zoom: Signal<f64>,
+) -> impl IntoView {
     let canvas = NodeRef::<leptos::html::Canvas>::new();
     let theme = theme();
     // On paper, the whole run is shown, with nothing to pull and in light colours.
@@ -29,12 +33,18 @@ pub fn Canvas(page: Page) -> impl IntoView {
             return;
         };
         let paint = |picture: &Picture, theme| {
-            paint(&canvas, (picture.width, picture.height), &picture.shapes, theme);
+            paint_scaled(
+                &canvas,
+                (picture.width, picture.height),
+                &picture.shapes,
+                theme,
+                window().device_pixel_ratio() * zoom.get(),
+            );
         };
         match is_printed.get() {
             true if page.question().is_some() => paint(&page.sight.get().picture, Theme::Light),
             true => {
-                let width = if page.place == Place::Page { PAPER } else { page.width.get() };
+                let width = if page.place == Place::Beside { page.width.get() } else { PAPER };
                 paint(&page.scene.get().still(width), Theme::Light);
             }
             false => paint(&page.sight.get().picture, theme.get()),

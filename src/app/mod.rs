@@ -13,18 +13,21 @@ mod caption;
 mod choose;
 mod commands;
 mod compare;
+mod course;
 mod download;
 mod embed;
 mod fault_lanes;
 mod faults;
 mod handles;
 mod lazy;
+mod lesson;
 mod live;
 mod moments;
 mod options;
 mod page;
 mod panels;
 mod player;
+mod present;
 mod sentence;
 mod service_table;
 mod share;
@@ -56,10 +59,13 @@ fn Simulator(
 ) -> impl IntoView {
     let page = open(&query, Place::Page);
     below::follow(page);
+    let shows_summary = move || page.player.now.get().shows_summary;
     view! {
         <Story page />
+        <Show when=shows_summary><lesson::Summary page /></Show>
+        <Show when=move || page.is_presented.get()><present::SlideControls page /></Show>
         // They would tell the answer.
-        <div hidden=move || page.question().is_some()>
+        <div hidden=move || page.question().is_some() || page.is_presented.get() || shows_summary()>
             <Panels page first />
         </div>
         <Printed page />
@@ -73,9 +79,8 @@ pub(crate) fn Figure(
     query: String,
 ) -> impl IntoView {
     let page = open(&query, Place::Embedded);
-    commands::follow(page, query);
-    // Components look only once at the controls that they have.
-    let controls = Memo::new(move |_| page.query.get().view.controls);
+    // Components look only once at the controls that they have, so other controls get new ones.
+    let controls = move || [page.query.get().view.controls.print()];
     let headline = move || match page.question() {
         Some(_) => None,
         None => Some(page.scene.get().run.trace.outcome.class().word()),
@@ -92,13 +97,22 @@ pub(crate) fn Figure(
     // The script beside the figure tells the page around it.
     view! {
         <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer>
-            {move || {
-                controls.track();
-                view! {
-                    <Story page />
-                    {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
-                }
-            }}
+            <For each=controls key=Clone::clone let:_controls>
+                <Story page />
+                {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
+            </For>
+        </div>
+    }
+}
+
+/// The exercises, which are a chunk of their own.
+#[component]
+fn Exercises(query: String, place: Place) -> impl IntoView {
+    let page = open(&query, place);
+    view! {
+        <div class="course" class:embed=place == Place::Embedded>
+            <Notices page />
+            <lazy::Lazy page chunk=lazy::Chunk::Course is_wanted=Memo::new(|_| true) />
         </div>
     }
 }
@@ -109,12 +123,16 @@ fn open(query: &str, place: Place) -> Page {
     page.show_moment();
     page.follow_browser();
     shortcuts::follow(page);
+    if place == Place::Embedded {
+        commands::follow(page, query.into());
+    }
     page
 }
 
 /// The run: its sentence, its picture, and how it ends.
 #[component]
 fn Story(page: Page) -> impl IntoView {
+    let is_asking = move || page.question().is_some();
     let class = move || {
         let now = page.player.now.get();
         match (now.after, now.has_played) {
@@ -125,12 +143,15 @@ fn Story(page: Page) -> impl IntoView {
     };
     view! {
         <Notices page />
-        <div class=class>
+        <div class=class data-asking=is_asking hidden=move || page.player.now.get().shows_summary>
             <Sentence page />
             <Stage page />
-            <Moments page />
+            <div class="along">
+                <Moments page />
+                {(page.place == Place::Page).then(|| view! { <lesson::LessonLine page /> })}
+            </div>
             <Caption page />
-            <Also page />
+            <fieldset disabled=is_asking><Also page /></fieldset>
         </div>
     }
 }
@@ -176,10 +197,20 @@ pub fn mount() {
     use wasm_bindgen::JsCast as _;
 
     let find = |selector| document().query_selector(selector).ok().flatten();
-    let (Some(place), query) = (find("#simulator"), browser::query_string()) else {
+    let Some(place) = find("#simulator") else {
         return;
     };
-    if let Some(query) = place.get_attribute("data-figure") {
+    let query = place.get_attribute("data-figure").unwrap_or_else(browser::query_string);
+    if find(".course").is_some() || Query::parse(&query).0.view.exercise > 0 {
+        let within = if find(".embed").is_some() { Place::Embedded } else { Place::Page };
+        place.set_text_content(None);
+        return mount_to(
+            place.unchecked_into(),
+            move || view! { <Exercises query place=within /> },
+        )
+        .forget();
+    }
+    if find(".embed").is_some() {
         place.set_text_content(None);
         return mount_to(place.unchecked_into(), move || view! { <Figure query /> }).forget();
     }

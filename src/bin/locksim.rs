@@ -2,14 +2,17 @@
 
 #![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
+use lock_simulator::course::{Exercise, Grade, Grading};
 use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
     Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
@@ -50,6 +53,11 @@ enum Command {
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
+    },
+    /// Grade solutions to the exercises. Fails unless every line is solved.
+    Grade {
+        /// A text file with a link on each line. Anything before the link is taken as a name.
+        file: PathBuf,
     },
     /// Add faults to a run, and find the smallest run that goes wrong.
     #[command(after_help = EXAMPLES)]
@@ -101,13 +109,18 @@ enum Format {
 
 fn main() -> ExitCode {
     let output = match Command::parse() {
+        Command::Grade { file } => return grade(&file),
         Command::Run { link, format } => run(&link.query, format),
-        Command::Limits { link, format } => Ok(line(&limits(&link.query, format))),
+        Command::Limits { link, format } => text_line(&limits(&link.query, format)),
         Command::Search { link, bad, faults, kinds, format } => {
             let bounds = Bounds { violation: bad, max_faults: faults, kinds };
-            Ok(line(&search(&link.query, bounds, format)))
+            text_line(&search(&link.query, bounds, format))
         }
     };
+    print(output)
+}
+
+fn print(output: Output) -> ExitCode {
     match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
         // A reader such as `head` closes the pipe when it has seen enough.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -144,17 +157,17 @@ fn run(query: &Query, format: RunFormat) -> Output {
     let scene = Scene::of(query, Place::Page);
     let Scene { run, verdict, .. } = &scene;
     let picture = || show::plain(&scene, query.view.quiz);
-    Ok(match format {
+    match format {
         RunFormat::Text => {
             let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
-            line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
+            text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
-        RunFormat::Json => line(&export::json(&run.trace, &query.print())),
-        RunFormat::Svg => line(&file(&picture(), Theme::Light)),
+        RunFormat::Json => text_line(&export::json(&run.trace, &query.print())),
+        RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
-            return Err("a terminal cannot show this format. Add `> FILE`.".into());
+            Err("a terminal cannot show this format. Add `> FILE`.".into())
         }
-        RunFormat::Png => pixels(&picture(), 2).encode_png()?,
+        RunFormat::Png => Ok(pixels(&picture(), 2).encode_png()?),
         RunFormat::Gif => {
             let frames = show::frames(&scene);
             let (first, _) = frames.first().ok_or("the story is empty")?;
@@ -162,9 +175,9 @@ fn run(query: &Query, format: RunFormat) -> Output {
             for (frame, milliseconds) in &frames {
                 gif.add(pixels(frame, 1).data(), *milliseconds)?;
             }
-            gif.finish()?
+            Ok(gif.finish()?)
         }
-    })
+    }
 }
 
 fn pixels(picture: &Picture, scale: u32) -> resvg::tiny_skia::Pixmap {
@@ -173,8 +186,8 @@ fn pixels(picture: &Picture, scale: u32) -> resvg::tiny_skia::Pixmap {
 }
 
 /// A text with one line break at its end.
-fn line(text: &str) -> Vec<u8> {
-    [text.trim_end(), "\n"].concat().into()
+fn text_line(text: &str) -> Output {
+    Ok([text.trim_end(), "\n"].concat().into())
 }
 
 /// The page's no-break spaces would defeat `grep`.
@@ -249,6 +262,41 @@ fn search(query: &Query, bounds: Bounds, format: Format) -> String {
             format!("{json:#}")
         }
     }
+}
+
+fn grade(file: &Path) -> ExitCode {
+    let text = match std::fs::read(file) {
+        Ok(bytes) => String::from_utf8_lossy(&bytes).replace('\u{feff}', ""),
+        Err(error) => {
+            eprintln!("error: cannot read {}: {error}", file.display());
+            return ExitCode::FAILURE;
+        }
+    };
+    // A class hands in the same links many times, and some take a long search.
+    let mut known: BTreeMap<String, Grade> = BTreeMap::new();
+    let mut judge = |link: &str| {
+        let query = parse_link(link)?;
+        let exercise = Exercise::numbered(query.view.exercise)?;
+        let grade =
+            known.entry(query.print()).or_insert_with(|| Grading::new(exercise, &query).finish());
+        let says = format!("exercise {}: {}", query.view.exercise, grade.title);
+        if grade.is_solved { Ok(says) } else { Err(format!("{says} {}", grade.reason)) }
+    };
+    let (mut solved, mut all) = (0, 0);
+    for (number, line) in (1..).zip(text.lines().map(str::trim)).filter(|(_, it)| !it.is_empty()) {
+        let (name, link) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
+        let name = if name.is_empty() { String::new() } else { format!(" ({})", name.trim()) };
+        let result = judge(link);
+        solved += usize::from(result.is_ok());
+        all += 1;
+        let (Ok(says) | Err(says)) = result;
+        // Students wrote this text, and it goes to a terminal.
+        print(text_line(
+            &plain(&format!("line {number}{name}: {says}")).replace(char::is_control, " "),
+        ));
+    }
+    let printed = print(text_line(&format!("{solved} of {all} solved.")));
+    if solved == all && all > 0 { printed } else { ExitCode::FAILURE }
 }
 
 /// The spinner draws on standard error, and only if that is a terminal.

@@ -66,6 +66,12 @@ pub struct View {
     pub quiz: Option<Quiz>,
     /// What is asked about many runs like this one.
     pub ask: Option<Ask>,
+    /// Whether the run fills the screen, for a lecture.
+    pub present: bool,
+    /// The number of the exercise that the run answers, from 1. Zero: none.
+    pub exercise: u8,
+    /// Whether the answer to that exercise is that it cannot be done.
+    pub impossible: bool,
 }
 
 impl View {
@@ -95,6 +101,9 @@ impl Default for Query {
             controls: Controls::default(),
             quiz: None,
             ask: None,
+            present: false,
+            exercise: 0,
+            impossible: false,
         };
         Query { params: Params::default(), view }
     }
@@ -142,6 +151,12 @@ impl Query {
             Some(false) | None => {}
         }
         reader.check();
+        // An exercise with the default run stands for its start. A link that spells this run out
+        // means it as an answer.
+        let names_run = KEYS.iter().any(|key| key.is_of_run() && reader.was_given(key.name));
+        if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
+            reader.query.params = Setup::default().as_custom();
+        }
         let Reader { mut query, mut notices, .. } = reader;
         if let Some(text) = compare {
             let wrong = query.read_other(&text).into_iter();

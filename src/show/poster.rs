@@ -51,7 +51,6 @@ pub fn frames(scene: &Scene) -> Vec<(Picture, u16)> {
             moment: Some(&moment),
             has_handles: false,
             held: None,
-            shows_servers: false,
             difference: None,
         });
         let column = captioned(&run, &moment.caption, Ink::Ink);

@@ -56,7 +56,7 @@ pub struct FigureEvent {
 }
 
 /// Everything that a figure tells the page around it.
-pub const EVENTS: [FigureEvent; 5] = [
+pub const EVENTS: [FigureEvent; 6] = [
     FigureEvent {
         name: "lock-simulator:ready",
         data: "",
@@ -79,6 +79,12 @@ pub const EVENTS: [FigureEvent; 5] = [
         name: "lock-simulator:answer",
         data: "`query`: the run that was asked; `question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
         meaning: "The reader has answered the question.",
+        told: Told::Everybody,
+    },
+    FigureEvent {
+        name: "lock-simulator:exercise",
+        data: "`exercise`: its number; `solved`: `true` or `false`; `query`: the answer, for `locksim grade`",
+        meaning: "An answer to an exercise has been graded. The first answer is the start of the exercise.",
         told: Told::Everybody,
     },
     FigureEvent {

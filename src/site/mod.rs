@@ -17,7 +17,7 @@ pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
 pub use documents::documents;
 pub use guide::guide;
-pub use incidents::{INCIDENTS, Incident, Reference};
+pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 pub use presets::{files_of_presets, presets};
 pub use social::bitmaps;
 

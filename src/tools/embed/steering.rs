@@ -7,6 +7,10 @@ use crate::link::Query;
 /// The query of a figure after its author's query has changed from `before` to `after`. The reader's
 /// changes in `shown` stay, except for keys that the author has changed.
 pub fn steered(before: &str, after: &str, shown: &Query) -> String {
+    // An answer to one exercise does not fit another.
+    if value(before, "exercise") != value(after, "exercise") {
+        return after.into();
+    }
     let (first, shown) = (Query::parse(before).0.print(), shown.print());
     let is_readers = |key: &str| {
         value(before, key) == value(after, key) && value(&first, key) != value(&shown, key)
@@ -38,6 +42,7 @@ mod tests {
         assert_eq!(of("", "storage=fencing", "pause=3"), "storage=fencing&pause=3");
         assert_eq!(of("pause=3", "pause=3&lease=2", ""), "lease=2");
         assert_eq!(of("pause=3", "pause=4", "pause=9"), "pause=4");
+        assert_eq!(of("exercise=1", "exercise=2", "exercise=1&pause=9"), "exercise=2");
         assert_eq!(of("pause=3", "", "pause=9"), "");
     }
 

@@ -89,7 +89,8 @@ async function layoutShift(page: Page, host: Host, address: string): Promise<num
   await page.route("**/embed.js", (route) => void setTimeout(() => route.continue().catch(() => {}), 500));
   await page.goto(address);
   await expect(frames(page, host).first().contentFrame().locator(".also p")).toBeVisible();
-  await page.waitForLoadState("networkidle");
+  // A shift may come late.
+  await page.waitForTimeout(1000);
   return page.evaluate(() => {
     const observer = new PerformanceObserver(() => {});
     observer.observe({ type: "layout-shift", buffered: true });

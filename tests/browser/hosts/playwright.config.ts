@@ -7,6 +7,7 @@ export default {
   workers: 1,
   timeout: 0,
   expect: { timeout: 20_000 },
+  use: { ...usual.use, actionTimeout: 20_000, navigationTimeout: 60_000 },
   reporter: "list",
   webServer: { ...usual.webServer, cwd: ".." },
 };

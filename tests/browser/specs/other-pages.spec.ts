@@ -19,6 +19,11 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
       await page.goto(name);
       // The sections about each service are alike, and axe would take long for all their cells.
       await page.locator("main > section:nth-of-type(n + 4)").evaluateAll((all) => all.forEach((it) => it.remove()));
+      // axe would wait for ever for a frame that has not loaded.
+      for (const frame of await page.locator("iframe[loading=lazy]").all()) {
+        await frame.scrollIntoViewIfNeeded();
+        await expect(frame.contentFrame().locator("canvas")).toBeVisible();
+      }
       expect(await axe(page), colorScheme).toEqual([]);
     }
     await page.reload();

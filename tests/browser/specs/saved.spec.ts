@@ -2,8 +2,9 @@
 
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { expect, test, type Page } from "@playwright/test";
-import { openShare, serveFolder } from "../host";
+import { expect, test, type FrameLocator, type Page } from "@playwright/test";
+import { openHost, openShare, serveFolder } from "../host";
+import { DIST } from "../release";
 import { axe, complaints } from "../simulator";
 
 const TRAP = `"></title></noscript><script>top.hacked = 1</script><!--picture-->`;
@@ -48,6 +49,26 @@ test("one file plays in a sandbox, takes no code from the page, and shows its ow
   await live.getByRole("button", { name: "Play the story" }).click();
   await expect(live.locator(".cap")).toContainText("A gets the lock");
   await expect(still.locator("noscript svg")).toContainText("9 s");
+});
+
+test("the exercises are one file, for a disk and for a sandbox", async ({ page, baseURL }) => {
+  const heard = complaints(page);
+  const requests: string[] = [];
+  page.on("request", (it) => requests.push(it.url()));
+  const solve = async (course: Page | FrameLocator) => {
+    const length = course.getByRole("textbox", { name: "How long, in seconds" });
+    await length.fill("8");
+    await length.press("Enter");
+    await course.getByRole("button", { name: "Next exercise" }).click();
+    await expect(course.locator("#task")).toContainText("2.");
+  };
+  await page.goto(pathToFileURL(`${DIST}lock-exercises.html`).href);
+  await solve(page);
+  await expect(page.locator(".hand-in textarea")).toHaveValue(/^exercises\.html\?/);
+  expect(requests).toHaveLength(1);
+  await openHost(page, baseURL!, `<iframe src="${baseURL}lock-exercises.html" sandbox="allow-scripts" width="900" height="700"></iframe>`);
+  await solve(page.frameLocator("iframe"));
+  expect(heard).toEqual([]);
 });
 
 test("the story is saved as a GIF, whose encoder loads only then", async ({ page }) => {

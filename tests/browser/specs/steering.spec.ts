@@ -37,6 +37,18 @@ test("a changed attribute keeps the reader's changes, and a reset drops them", a
   expect(heard).toEqual([]);
 });
 
+test("a figure changes from a run to an exercise, to another one, and back", async ({ page, baseURL }) => {
+  const figure = await show(page, baseURL!);
+  await figure.touch();
+  for (const number of ["1", "5"]) {
+    await set(figure, "exercise", number);
+    await expect(figure.inside.locator("#task")).toContainText(`${number}.`);
+  }
+  await expect(figure.says).toHaveText("Not yet. B’s data is safe.");
+  await figure.element.evaluate((it) => it.removeAttribute("exercise"));
+  await expect(figure.says).toHaveText("B’s data is lost.");
+});
+
 test("the player plays, pauses, steps and seeks, also right after a change", async ({ page, baseURL }) => {
   const figure = await show(page, baseURL!);
   await figure.element.evaluate((it: any) => {
