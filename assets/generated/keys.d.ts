@@ -2,6 +2,8 @@
 
 /** The keys of a link, as attributes. */
 export interface Keys {
+  /** The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise. */
+  exercise?: string | number;
   /** The lock service. */
   service?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby";
   /** What happens to client A. */
@@ -76,6 +78,10 @@ export interface Keys {
   quiz?: string | number;
   /** Which answer below the run is shown: the search, the map, or the limits of the lease. */
   ask?: string | number;
+  /** Whether the run fills the screen, for a lecture. */
+  present?: boolean | "on" | "off";
+  /** Whether the answer to the exercise is that it cannot be done. */
+  impossible?: boolean | "on" | "off";
   /** A second run, shown below this one. */
   compare?: string;
   /** Several keys at once, as in a link after its question mark. Other attributes override it. */
