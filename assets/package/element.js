@@ -183,7 +183,9 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   }
 
   #press(key) {
-    this.dispatchEvent(new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }));
+    const isUnused = this.dispatchEvent(new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }));
+    // A deck has turned its slide. The next keys must not go to a figure that is out of sight.
+    if (!isUnused) this.#frame.blur();
   }
 
   #resize(height) {

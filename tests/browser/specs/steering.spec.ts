@@ -87,6 +87,12 @@ test("the page gets the keys that the figure does not use, and none that are typ
   await figure.inside.getByRole("textbox").first().press("ArrowLeft");
   for (const key of ["ArrowRight", "Space", "ArrowRight", "ArrowLeft", "PageDown", "n"]) await figure.inside.locator(".play").press(key);
   await expect(page).toHaveTitle("A post about locks ArrowRight PageDown n");
+  // Once the page has used a key, it has the focus again.
+  await page.evaluate(() => addEventListener("keydown", (event) => event.preventDefault()));
+  await page.keyboard.press("PageDown");
+  await expect(page).toHaveTitle(/n PageDown$/);
+  await page.keyboard.press("ArrowLeft");
+  await expect(page).toHaveTitle(/PageDown ArrowLeft$/);
 });
 
 test("a bad attribute gets a notice, and runs no script", async ({ page, baseURL }) => {
