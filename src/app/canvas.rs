@@ -33,12 +33,12 @@ pub fn Canvas(
             return;
         };
         let paint = |picture: &Picture, theme| {
-            paint_zoomed(
+            paint_scaled(
                 &canvas,
                 (picture.width, picture.height),
                 &picture.shapes,
                 theme,
-                zoom.get(),
+                window().device_pixel_ratio() * zoom.get(),
             );
         };
         match is_printed.get() {
@@ -80,17 +80,17 @@ pub fn paint(
     shapes: &[Shape],
     theme: Theme,
 ) {
-    paint_zoomed(canvas, size, shapes, theme, 1.0);
+    paint_scaled(canvas, size, shapes, theme, window().device_pixel_ratio());
 }
 
-fn paint_zoomed(
+/// The same, with `ratio` pixels of the canvas for each CSS pixel.
+pub fn paint_scaled(
     canvas: &web_sys::HtmlCanvasElement,
     (width, height): (f64, f64),
     shapes: &[Shape],
     theme: Theme,
-    zoom: f64,
+    ratio: f64,
 ) {
-    let ratio = window().device_pixel_ratio() * zoom;
     let pixels = |length: f64| (length * ratio).round().max(1.0) as u32;
     // A new size clears the canvas, and the same size does too.
     canvas.set_width(pixels(width));
@@ -108,13 +108,4 @@ fn paint_zoomed(
         // A canvas that cannot be painted on is left empty: the words beside it say the same.
         let _ = show::paint(shapes, &|ink| ink.colour(theme), &mut backend);
     }
-}
-
-/// Whether a browser gives what was painted. Some give noise, so that nobody is known by their fonts.
-pub fn is_true(canvas: &web_sys::HtmlCanvasElement) -> bool {
-    let context = canvas.get_context("2d").ok().flatten();
-    let context = context.and_then(|it| it.dyn_into::<web_sys::CanvasRenderingContext2d>().ok());
-    // The corner of a poster is bare paper.
-    let corner = context.and_then(|it| it.get_image_data(1.0, 1.0, 2.0, 2.0).ok());
-    corner.is_some_and(|corner| corner.data().0.iter().all(|&value| value == 255))
 }

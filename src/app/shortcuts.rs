@@ -6,6 +6,7 @@ use wasm_bindgen::JsCast as _;
 
 use super::page::Page;
 use super::{browser, present};
+use crate::show::Place;
 
 /// Where keys have a meaning of their own.
 const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";
@@ -26,11 +27,13 @@ fn press(page: Page, event: &web_sys::KeyboardEvent) {
     let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .pips"));
     let has_control = event.ctrl_key() || event.meta_key();
     let is_presented = page.is_presented.get_untracked();
+    let is_figure = page.place == Place::Embedded;
+    let is_at_rest = page.player.now.get_untracked().after.is_none();
     let turns_slides = is_presented && !matches("input, select");
     match event.key().to_ascii_lowercase().as_str() {
         "z" if is_presented || page.question().is_some() => return,
         // Fields have an undo of their own while somebody types.
-        "z" if has_control && !event.alt_key() && !browser::is_typing() => {
+        "z" if has_control && !is_figure && !event.alt_key() && !browser::is_typing() => {
             browser::undo(event.shift_key())
         }
         _ if has_control || event.alt_key() => return,
@@ -43,6 +46,8 @@ fn press(page: Page, event: &web_sys::KeyboardEvent) {
             present::forward(page)
         }
         " " if !is_in_control => page.play_or_pause(),
+        // There is no further step, so a deck around the figure gets the key.
+        "arrowright" if is_figure && is_at_rest => return,
         "arrowleft" if !is_in_control || is_in_player => page.go_by(-1),
         "arrowright" if !is_in_control || is_in_player => page.go_by(1),
         _ => return,

@@ -70,12 +70,15 @@ pub fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
             return;
         };
         let element = stage.clone();
-        browser::on_resize(&stage, move || {
+        let look = move || {
             let now = f64::from(element.client_width());
             if now > 0.0 && width.try_get_untracked().is_some_and(|before| before != now) {
                 width.set(now);
             }
-        });
+        };
+        // A figure reports its height before the observer's first call.
+        look();
+        browser::on_resize(&stage, look);
     });
 }
 

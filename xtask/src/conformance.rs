@@ -3,13 +3,15 @@
 use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
-use sha2::{Digest as _, Sha256};
 use which::which;
 use xshell::{Shell, cmd};
 
 use crate::packages::{self, Missing, Package};
 use crate::step::step;
 use crate::{cache, check, tools};
+
+/// The Python packages of the snippets and of the real clients.
+const REQUIREMENTS: &str = "tests/snippets/requirements.txt";
 
 const LOCK_SERVICES: [Package; 4] = [
     ("etcd-server", "etcd"),
@@ -64,7 +66,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
         && !rest.iter().any(|it| it == "--help" || it == "-h")
     {
         packages::require(sh, FOR_CLIENTS)?;
-        harness = harness.env("PYTHONPATH", python_packages(sh)?);
+        harness = harness.env("PYTHONPATH", tools::python_packages(sh, REQUIREMENTS)?);
         if conda_programs(rest).any(|program| which(program).is_err()) {
             harness =
                 harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
@@ -122,24 +124,9 @@ pub fn test(sh: &Shell) -> Result<()> {
 /// Runs the code that the page recommends, on real servers and on emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
     packages::require(sh, &[&LOCK_SERVICES, FOR_SNIPPETS].concat())?;
-    let packages = python_packages(sh)?;
+    let packages = tools::python_packages(sh, REQUIREMENTS)?;
     step("The code that the page recommends", || {
         Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
-    })
-}
-
-/// The folder with the Python packages of the snippets and of the clients.
-fn python_packages(sh: &Shell) -> Result<PathBuf> {
-    let requirements = "tests/snippets/requirements.txt";
-    let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
-    cache::installation(&name, |root| {
-        step("Installing emulators of DynamoDB and S3, and clients", || {
-            // pip checks each download against the hash in the index.
-            let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
-            Ok(cmd!(sh, "python3 -m pip install {options...} --target {root}")
-                .env("PIP_ROOT_USER_ACTION", "ignore")
-                .run()?)
-        })
     })
 }
 

@@ -55,6 +55,8 @@ pub fn HandIn(solutions: Solutions) -> impl IntoView {
     let links = move || {
         let address = browser::link();
         let page = address.split(['?', '#']).next().unwrap_or_default();
+        // The folders on a student's disk are private, and of no use to a teacher.
+        let page = if page.starts_with("http") { page } else { "exercises.html" };
         solutions
             .0
             .read()
