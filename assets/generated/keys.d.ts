@@ -4,28 +4,44 @@
 export interface Keys {
   /** The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise. */
   exercise?: string | number;
+  /** A client library. It sets the service, the workload and its own defaults. Other keys override these. */
+  library?: "none" | "client-go" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
   /** The lock service. */
-  service?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby";
+  service?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby" | "kubernetes" | "postgres" | "shedlock" | "consul";
+  /** What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing. */
+  workload?: "update" | "cron" | "leader";
   /** What happens to client A. */
-  scenario?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "custom";
-  /** What the storage checks before it saves: nothing, fencing tokens, versions, or lock values. */
-  storage?: "any" | "fencing" | "conditional" | "value";
+  scenario?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "outage" | "hang" | "stop" | "revoke" | "late" | "custom";
+  /** What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database. */
+  storage?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
   /** Whether clients also show their fencing token when they read. */
   mark?: boolean | "on" | "off";
-  /** How long a lease lasts, in seconds. */
+  /** How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease. */
   lease?: string | number;
   /** How long the fault of the scenario lasts, in seconds. */
   pause?: string | number;
-  /** Whether clients renew their lease while they work, each time a third of it is over. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`. */
+  /** Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`. */
   renew?: "auto" | "on" | "off" | "work";
   /** Whether clients look at their lease right before they write. */
   check?: boolean | "on" | "off";
   /** Whether clients stop as soon as they learn that their lease is over. */
   obey?: boolean | "on" | "off";
-  /** Whether clients start again, up to two times, if they end without a confirmed write. */
+  /** Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times. */
   again?: boolean | "on" | "off";
-  /** How long clients work between reading and writing, in seconds. */
+  /** How long clients work between reading and writing, in seconds. A leader takes at least 0.1. */
   work?: string | number;
+  /** How often a scheduled job is due, in seconds. */
+  every?: string | number;
+  /** How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it. */
+  hold?: string | number;
+  /** The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s. */
+  interval?: string | number;
+  /** How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does. */
+  deadline?: string | number;
+  /** Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction. */
+  unlock?: "confirmed" | "early";
+  /** Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does. */
+  shutdown?: "auto" | "release" | "keep";
   /** How many clients want the lock. */
   clients?: string | number;
   /** How long a message takes, in milliseconds. */
@@ -42,21 +58,29 @@ export interface Keys {
   starts?: string | number;
   /** ZooKeeper’s tick, in seconds. */
   tick?: string | number;
-  /** How long Chubby keeps a lock back after its holder has failed, in seconds. */
+  /** How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul. */
   lockdelay?: string | number;
+  /** Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client. */
+  dbtime?: boolean | "on" | "off";
+  /** The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool. */
+  pool?: "session" | "transaction";
+  /** How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes. */
+  keepalive?: string | number;
+  /** Whether a waiter that polls draws the random waits that delay its takeover most. */
+  unlucky?: boolean | "on" | "off";
   /** How many servers Redlock has. */
   nodes?: "3" | "5" | "7";
-  /** How long clients of Redis and Redlock wait before they try again, in milliseconds. Up to a quarter is added at random. */
+  /** How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random. */
   retry?: string | number;
   /** Whether a Redis server counts its holders with `INCR`, as a fencing token. */
   token?: "none" | "incr";
-  /** How clients of Redis release the lock: `safe` deletes the key only if it is still their own. */
+  /** How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own. */
   release?: "safe" | "naive";
   /** What a Redis client does when it renews a key that it no longer owns. safe: nothing. naive: it sets the key again if it is gone. blind: it extends the key, whoever owns it. */
   extend?: "safe" | "naive" | "blind";
   /** Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5. */
   recheck?: boolean | "on" | "off";
-  /** How far the Redis replica is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. */
+  /** How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. */
   lag?: string | number;
   /** Whether wrong clocks are set at once or little by little. */
   clock?: "step" | "slew";
