@@ -102,7 +102,8 @@ async fn sample() -> Result<()> {
 async fn all() -> Result<()> {
     let earlier = read()?.attempts();
     let results = Results { earlier, ..compare_all(&cells::all(), REPEAT).await? };
-    save(&results)
+    save(&results)?;
+    complain(&results)
 }
 
 /// Earlier results of the same points stay on record too.
@@ -110,15 +111,18 @@ async fn points(text: &str) -> Result<()> {
     let mut results = read()?;
     let tried = claims::try_all(&Sandbox::new()?, &results.versions, text).await?;
     ensure!(!tried.is_empty(), "no point has “{text}” in its sentence");
+    let agreed = tried.iter().all(|point| point.agreed);
     results.points.extend(tried);
-    save(&results)
+    save(&results)?;
+    ensure!(agreed, "some points differ");
+    Ok(())
 }
 
 fn save(results: &Results) -> Result<()> {
     let text = serde_json::to_string_pretty(results)? + "\n";
     fs::write(kept(), text).context("the results cannot be written")?;
     println!("Explain any difference in results.json, then run `cargo xtask codegen`.");
-    complain(results)
+    Ok(())
 }
 
 async fn repeat(query: &str, times: u32) -> Result<()> {
