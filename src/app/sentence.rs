@@ -69,7 +69,7 @@ fn Whole(page: Page) -> impl IntoView {
         }
     };
     view! {
-        <p class="tale">
+        <p class="tale" class:scheduled=move || workload.get() == Workload::Cron>
             "With "
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "

@@ -116,7 +116,7 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
         .faults()
         .iter()
         .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.kind.length());
-    let deadline = (trouble + Duration::from_secs(2)).round_up(ROUND);
+    let deadline = (trouble + Duration::from_secs(1)).round_up(ROUND);
     let patient = Params { deadline: Some(deadline), ..params };
     // A leader has to give up before its lease ends, or two can lead at once.
     let lease = deadline + params.interval.unwrap_or(deadline / 2);
@@ -136,6 +136,5 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
             )
         }
     };
-    let is_granted = |(_, it): &Candidate| it.profile().granted_lease >= lease;
-    [longer].into_iter().filter(is_granted).collect()
+    if longer.1.profile().granted_lease >= lease { vec![longer] } else { Vec::new() }
 }

@@ -40,7 +40,9 @@ pub const CLAIMS: &[Claim] = &[
     Claim {
         service: ServiceKind::Etcd,
         claim: "A lease of 6 s outlasts an outage of 8 s in which the cluster has no quorum.",
-        queries: &["lease=6&work=15&starts=0,14&scenario=custom&faults=outage:service:1:8&latency=5"],
+        queries: &[
+            "lease=6&work=15&starts=0,14&scenario=custom&faults=outage:service:1:8&latency=5",
+        ],
         concerns: any,
         judge: |tried| held_until(tried, 15.0),
     },

@@ -53,7 +53,12 @@ pub fn Map(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
             inquiry=Inquiry::Map
             title="How does the run above end with other lengths?"
         >
-            <Opened page is_open />
+            <Show
+                when=move || Axes::offered(&page.query.get().params).next().is_some()
+                fallback=|| view! { <p>"A map needs a lease, or a fault with a length. This run has neither."</p> }
+            >
+                <Opened page is_open />
+            </Show>
         </Question>
     }
 }

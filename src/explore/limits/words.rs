@@ -40,8 +40,17 @@ fn answer(limit: Limit, unbounded: &str, say: impl Fn(Duration) -> String) -> St
     }
 }
 
-fn tenths(length: Duration) -> Duration {
-    Duration::from_millis(length.as_millis() / 100 * 100)
+/// To what a limit is rounded: it has at most two units.
+fn precision(length: Duration) -> Duration {
+    Duration::from_millis(match length.as_millis() / 1_000 {
+        0..300 => 100,
+        300..3_600 => 1_000,
+        _ => 60_000,
+    })
+}
+
+fn floor(length: Duration) -> Duration {
+    precision(length) * (length.as_millis() / precision(length).as_millis())
 }
 
 fn in_units(length: Duration) -> String {
@@ -104,11 +113,11 @@ impl Report {
     pub fn rows(&self, limits: &Limits) -> [Row; 4] {
         let survives = limits.survives(self.freeze);
         let rounded_down = |length: Duration| {
-            let tenths = tenths(length);
+            let rounded = floor(length);
             // Rounding must not make it look too short for the reader's freeze.
-            in_units(if survives { tenths.max(self.freeze) } else { tenths })
+            in_units(if survives { rounded.max(self.freeze) } else { rounded })
         };
-        let rounded_up = |length: Duration| in_units(length.round_up(Duration::from_millis(100)));
+        let rounded_up = |length: Duration| in_units(length.round_up(precision(length)));
         let loss = match limits.loss {
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) | Loss::ByFault(_) => "Yes",
             Loss::RuledOut => "No",
@@ -123,7 +132,7 @@ impl Report {
             },
             Row {
                 question: "Longest outage that a holder survives",
-                answer: answer(limits.outage, "any", |length| in_units(tenths(length))),
+                answer: answer(limits.outage, "any", |length| in_units(floor(length))),
                 is_bad: limits.outage.length == Err(NoLimit::Impossible),
                 witness: Some(limits.outage.witness),
             },

@@ -59,6 +59,9 @@ impl CaptionWriter<'_> {
         let Some(before) = before else {
             return match (part, run.checked_token(turn)) {
                 (Some(part), _) => format!("{id} gets the lock from {part}. That is enough."),
+                (None, _) if run.setup().params().lease.finite().is_none() => {
+                    format!("{id} gets the lock. It never expires.")
+                }
                 (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
                 (None, Some(token)) => {
                     format!("{id} gets the lock on a lease of {lease}, and token {token}.")

@@ -184,9 +184,10 @@ pub fn exact(length: Duration) -> String {
     parts.into_iter().filter(|part| !part.starts_with("0 ")).collect::<Vec<_>>().join(" ")
 }
 
-/// The same words with no-break spaces, so that numbers stay with their units.
-pub fn unbroken(words: &str) -> String {
-    words.replace(' ', "\u{a0}")
+/// A length in which each number stays with its unit. A line can still break between two units.
+pub fn unbroken(length: &str) -> String {
+    let words: Vec<&str> = length.split(' ').collect();
+    words.chunks(2).map(|pair| pair.join("\u{a0}")).collect::<Vec<String>>().join(" ")
 }
 
 /// Longer lengths are given in minutes and hours.

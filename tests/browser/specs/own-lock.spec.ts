@@ -13,7 +13,7 @@ const limits = (page: Page) => page.locator(".limits table a");
 
 test("the answers are there before anything is opened, and they follow the run", async ({ page }) => {
   await page.goto("./");
-  await expect(limits(page)).toHaveText(["9 s", "4.3 s", "8.3 s", "5.6 s", "9.6 s", "Yes", "Yes"]);
+  await expect(limits(page)).toHaveText(["9 s", "4.3 s", "8.3 s", "any", "any", "5.6 s", "9.6 s", "Yes", "Yes"]);
   await expect(answer(page, SEARCH)).toHaveText("Yes");
   await open(page, "storage=conditional");
   await expect(limits(page).last()).toBeHidden();
