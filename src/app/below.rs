@@ -1,4 +1,4 @@
-//! The sections below the simulator are static HTML: the questions, the recommendation, the table
+//! The sections below the simulator are static HTML: the questions, the table
 //! and the article. The program replaces a section when a reader first uses it.
 
 use leptos::prelude::*;
@@ -71,7 +71,8 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
         let query = page.query.get();
         let is_other = query.params != Params::default();
         // Without their chunk, the links of the answers would replace the run above.
-        (is_other || chunk == Chunk::Answers) && near.get()
+        // The chooser has no static HTML.
+        (is_other || chunk != Chunk::ServiceTable) && near.get()
             || chunk == Chunk::Answers && query.view.ask.is_some()
     });
     let is_fetched = StoredValue::new(false);

@@ -2,7 +2,6 @@
 
 use leptos::prelude::*;
 
-use super::browser;
 use super::live::Live;
 use super::page::Page;
 use super::share::copy;
@@ -13,20 +12,10 @@ use crate::tools::choose::{Harm, Have, Syntax, System, Target, choose, highlight
 /// reader chooses another.
 #[component]
 pub fn Choose(page: Page) -> impl IntoView {
-    // Somebody may have chosen before the program was there.
     let usual = System::default();
     let service = Memo::new(move |_| page.query.with(|query| query.params.service));
     let above = Have::of(service.get_untracked()).unwrap_or(usual.have);
-    let system = RwSignal::new(System {
-        harm: browser::chosen("harm").and_then(|it| Harm::from_word(&it)).unwrap_or(usual.harm),
-        have: browser::chosen("have")
-            .and_then(|it| Have::from_word(&it))
-            .filter(|&have| have != usual.have)
-            .unwrap_or(above),
-        target: browser::chosen("target")
-            .and_then(|it| Target::from_word(&it))
-            .unwrap_or(usual.target),
-    });
+    let system = RwSignal::new(System { have: above, ..usual });
     let lease = Memo::new(move |_| page.query.with(|query| query.params.lease));
     let advice = Memo::new(move |_| choose(system.get(), lease.get()));
     Effect::watch(

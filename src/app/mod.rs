@@ -183,12 +183,11 @@ pub(crate) fn first_screen() -> String {
 
 /// What stands below the simulator, as HTML, each by the name of its file.
 #[cfg(feature = "ssr")]
-pub(crate) fn below_first_screen() -> [(&'static str, String); 4] {
+pub(crate) fn below_first_screen() -> [(&'static str, String); 3] {
     let page = Page::new("", Place::Page);
     [
         ("own-lock", view! { <own_lock::OwnLock page /> }.to_html()),
         ("answers", view! { <answers::Answers page /> }.to_html()),
-        ("choose", view! { <choose::Choose page /> }.to_html()),
         ("table", view! { <service_table::ServiceTable page /> }.to_html()),
     ]
 }
