@@ -48,15 +48,9 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let cases: Vec<_> = serde_json::from_slice(&fs::read(root.join("conformance/clients.json"))?)?;
     let pages = [
         ("first-screen", Owner::new().with(app::first_screen)),
-<<<<<<< HEAD
         ("conformance", conformance(&results, &cases)),
         ("tried", tried(&results, &cases)),
-        ("incidents", render(&incidents::Incidents)),
-=======
-        ("conformance", conformance(&results)),
-        ("tried", tried(&results)),
         ("incidents", render(&symptoms::Symptoms)),
->>>>>>> issue29
         ("embedding", guide()),
     ];
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))
