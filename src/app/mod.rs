@@ -3,6 +3,7 @@
 //! Components show what the pure functions of [`show`](crate::show) say, and hand on what a reader
 //! does to the `Page`. The same components make the first screen’s HTML in advance.
 
+mod animation;
 mod answers;
 mod background;
 mod below;
@@ -10,8 +11,10 @@ mod browser;
 mod canvas;
 mod caption;
 mod choose;
+mod commands;
 mod compare;
 mod course;
+mod download;
 mod embed;
 mod fault_lanes;
 mod faults;
@@ -77,6 +80,8 @@ pub(crate) fn Figure(
     query: String,
 ) -> impl IntoView {
     let page = open(&query, Place::Embedded);
+    // Components look only once at the controls that they have, so other controls get new ones.
+    let controls = move || [page.query.get().view.controls.print()];
     let headline = move || match page.question() {
         Some(_) => None,
         None => Some(page.scene.get().run.trace.outcome.class().word()),
@@ -86,16 +91,17 @@ pub(crate) fn Figure(
         let Question { subject, right, .. } = *asked.question;
         let given = asked.given?;
         let [answer, right] = [given, right].map(|answer| answer.word(subject));
-        let detail = json!({ "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
+        let run = Query::from(page.query.get().params).print();
+        let detail = json!({ "query": run, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
     // The script beside the figure tells the page around it.
     view! {
         <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer>
-            <Story page />
-            {panels::has_any(page).then(|| {
-                view! { <Panels page first=FirstSteps::default() /> }
-            })}
+            <For each=controls key=Clone::clone let:_controls>
+                <Story page />
+                {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
+            </For>
         </div>
     }
 }
@@ -118,6 +124,9 @@ fn open(query: &str, place: Place) -> Page {
     page.show_moment();
     page.follow_browser();
     shortcuts::follow(page);
+    if place == Place::Embedded {
+        commands::follow(page, query.into());
+    }
     page
 }
 
@@ -189,9 +198,10 @@ pub fn mount() {
     use wasm_bindgen::JsCast as _;
 
     let find = |selector| document().query_selector(selector).ok().flatten();
-    let (Some(place), query) = (find("#simulator"), browser::query_string()) else {
+    let Some(place) = find("#simulator") else {
         return;
     };
+    let query = place.get_attribute("data-figure").unwrap_or_else(browser::query_string);
     if find(".course").is_some() || Query::parse(&query).0.view.exercise > 0 {
         let within = if find(".embed").is_some() { Place::Embedded } else { Place::Page };
         place.set_text_content(None);

@@ -69,6 +69,9 @@ impl CaptionWriter<'_> {
                 (None, None) if !run.setup().params().has_lease() => {
                     format!("{id} gets the lock. It lasts as long as the connection.")
                 }
+                (None, _) if run.setup().params().lease.finite().is_none() => {
+                    format!("{id} gets the lock. It never expires.")
+                }
                 (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
                 (None, Some(token)) => {
                     format!("{id} gets the lock on a lease of {lease}, and token {token}.")
