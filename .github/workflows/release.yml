@@ -22,6 +22,11 @@ jobs:
         env:
           NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
           SITE_ADDRESS: ${{ vars.SITE_ADDRESS }}
+      - name: The archive works at any address, and only the package keeps the owner's
+        run: |
+          mv dist/lock-simulator.tgz "$RUNNER_TEMP"
+          cargo xtask build
+          mv "$RUNNER_TEMP/lock-simulator.tgz" dist
       - run: tar --create --gzip --file site.tar.gz --directory dist .
       - uses: actions/upload-artifact@v6
         with:

@@ -5,7 +5,9 @@ import { cached, loadScript } from "./packs.js";
 
 // A module has no `currentScript`, and a classic script cannot contain `import.meta`. A stack trace
 // has the address in both.
-const own = document.currentScript?.src ?? /https?:\S+?(?=:\d+:\d+\)?$)/m.exec(new Error().stack)?.[0];
+// An image that is named "currentScript" would take the place of the real one.
+const script = document.currentScript;
+const own = script instanceof HTMLScriptElement ? script.src : /https?:\S+?(?=:\d+:\d+\)?$)/m.exec(new Error().stack)?.[0];
 if (!own) throw new Error("<lock-simulator>: embed.js has to be loaded from its address, as <script src>.");
 
 const isOnSite = new URL(own).pathname.endsWith("/v1/embed.js");

@@ -107,7 +107,7 @@ addEventListener("keydown", (event) => {
 
 // A page that gives the figure its height leaves it nothing to scroll.
 root.toggleAttribute("data-fit", parent !== window && (isInElement || location.hash === "#fit"));
-root.toggleAttribute("data-no-site", !document.baseURI.startsWith("http"));
+root.toggleAttribute("data-no-site", !/^http.*\/v1\/[^/]*$/.test(document.baseURI.split(/[?#]/)[0]));
 document.querySelector(".failure button").onclick = () => location.reload();
 
 const attributeFilter = ["data-shown", "data-headline", "data-answer", "data-exercise"];

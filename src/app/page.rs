@@ -234,9 +234,11 @@ impl Page {
     /// Follows the back and forward buttons of the browser, and gives the page the colours that its
     /// address asks for. A figure has them from the script beside it.
     pub fn follow_browser(self) {
-        if self.place == Place::Page {
-            Effect::new(move || browser::set_theme(self.query.get().view.theme));
+        // A figure adds no steps to the history, and a saved one has no run in its address.
+        if self.place != Place::Page {
+            return;
         }
+        Effect::new(move || browser::set_theme(self.query.get().view.theme));
         Effect::new(move || self.count_changes(true));
         Effect::new(move || {
             let moved = window_event_listener(leptos::ev::popstate, move |_| {

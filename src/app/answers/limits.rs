@@ -70,7 +70,7 @@ pub fn Limits(page: Page) -> impl IntoView {
 fn Settings(code: String) -> impl IntoView {
     let (says, copied) = (RwSignal::new(String::new()), code.clone());
     view! {
-        <p>"These settings just fit. Round them up for a safety margin."</p>
+        <p>"These settings fit what you entered. We added no safety margin."</p>
         <div class="snippet">
             <pre class="code">{code}</pre>
             <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy the settings"</button>

@@ -84,7 +84,8 @@ impl Demand {
         let moves = |own| {
             latest != own
                 && (self.disruption == Disruption::Outage
-                    || lock.is_timed_by_waiters() && (latest < own || refusal(&lock).is_some()))
+                    || lock.is_timed_by_waiters()
+                        && (latest < own && lease < lock.lease || refusal(&lock).is_some()))
         };
         let deadline = lock.deadline.is_some_and(moves).then_some(latest);
         LeaseOffer { deadline, hold: self.hold, ..LeaseOffer::of(lease) }

@@ -190,12 +190,17 @@ impl Holder {
         let steady = start + lease * u64::from(run.clients)..start + setup(run).job(A).work - lease;
         let mut world = World::new(setup(without_waiter(run)));
         let mut monitor = LeaseMonitor::new(self.disruption, &self.runs[0]);
+        // The more renewals a lease has, the longer each try takes, and the more of them are alike.
+        let renewals = run.finite_lease().as_micros()
+            / run.interval_for(run.finite_lease()).as_micros().max(1);
+        let most_visits =
+            (MOST_ONSETS * 10 / u32::try_from(renewals.max(10)).unwrap_or(u32::MAX)).max(12);
         let mut visits = 0;
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
                 && at <= limits::LATEST
                 && !steady.contains(&at)
-                && visits < MOST_ONSETS
+                && visits < most_visits
                 && (monitor.has_lock || self.disruption == Disruption::Freeze)
                 && world.may_concern(|node| node == Node::Client(A));
             // With a rest of its work left, a client can still hear bad news before it writes.

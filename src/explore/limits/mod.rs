@@ -81,8 +81,11 @@ pub struct Report {
     pub outage: Option<Duration>,
     /// That lease, with the settings that move with it.
     pub advice: Option<LeaseOffer>,
-    /// Whether the library of the service refuses the reader's settings.
-    is_refused: bool,
+    /// Whether the reader has said enough for a shorter lease to be advice. An outage is no reason
+    /// for one, and code to copy must not rest on our guess of the work.
+    may_shorten: bool,
+    /// The reader's settings.
+    lock: Params,
     /// The reader's library.
     pub library: Option<&'static Library>,
 }
@@ -98,10 +101,18 @@ impl Report {
 
     fn harmless_advice(&self) -> Option<LeaseOffer> {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
-        // The hold mends a job that runs twice. A shorter lease would only add a risk.
-        if advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_)) {
-            let lease = advice.lease.max(self.own.lease.finite().unwrap_or_default());
-            return Some(LeaseOffer { lease, ..advice });
+        let is_refused = refusal(&self.lock).is_some();
+        let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
+        if advice.lease <= self.own.lease
+            && (!self.may_shorten || runs_twice)
+            && !is_refused
+            && self.is_met_by(&self.own)
+        {
+            return self.own.lease.finite().map(|lease| LeaseOffer {
+                lease,
+                deadline: None,
+                ..advice
+            });
         }
         // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
         // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
@@ -109,7 +120,7 @@ impl Report {
         let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
         let has_reason = run.workload != Workload::Leader
             || self.outage.is_some()
-            || self.is_refused
+            || is_refused
             || !self.freeze.is_zero() && advice.deadline.is_none();
         (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
     }
@@ -117,7 +128,7 @@ impl Report {
     /// The settings that fit, in the syntax of the reader's library.
     pub fn code(&self) -> Option<String> {
         let advice = self.harmless_advice()?;
-        Some(self.library?.code(&advice.applied(self.lease.witness)))
+        Some(self.library?.code(&advice.applied(self.lock)))
     }
 
     /// Whether these limits cover the reader's freeze, or the reader's outage.
@@ -152,7 +163,8 @@ impl Report {
         }
         let renewing = Params { renew: Renewal::On, ..lock };
         let class = |params| Outcome::of(self::setup(params)).class();
-        let renewed = advice.is_none().then(|| demand.shortest(renewing)).flatten();
+        let renewed =
+            (advice.is_none() && library.is_none()).then(|| demand.shortest(renewing)).flatten();
         Report {
             is_worse_for_run: advice
                 .is_some_and(|it| class(it.applied(*setup.params())) < class(*setup.params())),
@@ -164,7 +176,9 @@ impl Report {
             outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
             advice,
             library,
-            is_refused: refusal(&lock).is_some(),
+            lock,
+            may_shorten: demand.disruption == Disruption::Freeze
+                && (library.is_none() || params.work != Params::default().work),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! One entry for each library.
 
-use super::Unit::{Choice, Iso, Millis, Minutes, Seconds};
+use super::Unit::{Choice, GoSeconds, Iso, Millis, Minutes, Seconds};
 use super::{Field, Library, Unit};
 use crate::sim::Renewal;
 
@@ -18,11 +18,11 @@ pub const LIBRARIES: &[Library] = &[
         defaults: "service=kubernetes&workload=leader&lease=15&interval=2&deadline=10",
         behaviour: "The leader renews after each RetryPeriod. It stops if its renewals fail for RenewDeadline.",
         fields: &[
-            field("LeaseDuration", "lease", Seconds),
-            field("RenewDeadline", "deadline", Seconds),
-            field("RetryPeriod", "interval", Seconds),
+            field("LeaseDuration", "lease", GoSeconds),
+            field("RenewDeadline", "deadline", GoSeconds),
+            field("RetryPeriod", "interval", GoSeconds),
         ],
-        code: "// For LeaderElectionConfig. In ctrl.Options, wrap each value in ptr.To().\nLeaseDuration: {LeaseDuration} * time.Second,\nRenewDeadline: {RenewDeadline} * time.Second,\nRetryPeriod:   {RetryPeriod} * time.Second,",
+        code: "// For LeaderElectionConfig. In ctrl.Options, wrap each value in ptr.To().\nLeaseDuration: {LeaseDuration},\nRenewDeadline: {RenewDeadline},\nRetryPeriod:   {RetryPeriod},",
         messages: &[
             "leader election lost",
             "leaderelection lost",
@@ -42,7 +42,7 @@ pub const LIBRARIES: &[Library] = &[
             field("lockAtLeastFor", "hold", Iso),
             field("usingDbTime", "dbtime", Choice(&[("off", "no"), ("on", "yes")])),
         ],
-        code: "@SchedulerLock(name = \"job\", lockAtMostFor = \"{lockAtMostFor}\", lockAtLeastFor = \"{lockAtLeastFor}\")",
+        code: "// Also call usingDbTime() on the configuration of the lock provider.\n@SchedulerLock(name = \"job\", lockAtMostFor = \"{lockAtMostFor}\", lockAtLeastFor = \"{lockAtLeastFor}\")",
         messages: &["Can't extend lock"],
     },
     Library {
@@ -103,8 +103,8 @@ pub const LIBRARIES: &[Library] = &[
         source: "https://github.com/go-redsync/redsync",
         defaults: "service=redlock&lease=8&retry=200",
         behaviour: "Nothing renews the lock. It stops waiting after 32 tries, while the model goes on.",
-        fields: &[field("WithExpiry", "lease", Seconds)],
-        code: "mutex := rs.NewMutex(\"job\", redsync.WithExpiry({WithExpiry}*time.Second))",
+        fields: &[field("WithExpiry", "lease", GoSeconds)],
+        code: "mutex := rs.NewMutex(\"job\", redsync.WithExpiry({WithExpiry}))",
         messages: &[
             "failed to unlock, lock was already expired",
             "lock already taken, locked nodes",
@@ -127,7 +127,7 @@ pub const LIBRARIES: &[Library] = &[
         version: "5.4",
         source: "https://github.com/apache/curator",
         defaults: "service=zookeeper&lease=60",
-        behaviour: "The client keeps its session alive. The server cuts the timeout to 20 ticks. isAcquiredInThisProcess() stays true after the session has expired.",
+        behaviour: "The client keeps its session alive. The server cuts the timeout to 20 ticks, so a longer one needs a longer tickTime. isAcquiredInThisProcess() stays true after the session has expired.",
         fields: &[field("sessionTimeoutMs", "lease", Millis), field("tickTime", "tick", Millis)],
         code: "// In zoo.cfg: tickTime={tickTime}\nCuratorFrameworkFactory.builder().sessionTimeoutMs({sessionTimeoutMs})",
         messages: &["Session expired event received"],

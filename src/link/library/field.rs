@@ -23,6 +23,8 @@ pub struct Field {
 pub enum Unit {
     /// A number of seconds.
     Seconds,
+    /// The same, but a `time.Duration` of Go in code.
+    GoSeconds,
     /// A number of milliseconds.
     Millis,
     /// A whole number of minutes.
@@ -38,7 +40,7 @@ impl Unit {
     /// What follows a number on the page.
     pub fn symbol(self) -> &'static str {
         match self {
-            Unit::Seconds => "s",
+            Unit::Seconds | Unit::GoSeconds => "s",
             Unit::Millis => "ms",
             Unit::Minutes => "min",
             Unit::Iso | Unit::Choice(_) => "",
@@ -71,10 +73,23 @@ impl Field {
                 chosen.or(all.first()).map_or("", |(_, name)| name).into()
             }
             (_, None) => key.kind.print(value),
-            (Unit::Seconds, Some(length)) => length.to_string(),
+            (Unit::Seconds | Unit::GoSeconds, Some(length)) => length.to_string(),
             (Unit::Millis, Some(length)) => (length * 1_000).to_string(),
             (Unit::Minutes, Some(length)) => (length / 60).to_string(),
             (Unit::Iso, Some(length)) => print_iso(length),
+        }
+    }
+
+    /// Its value in a run, as an expression in code.
+    pub(super) fn expression(&self, params: &Params) -> String {
+        let value = self.print(params);
+        if self.unit != Unit::GoSeconds {
+            value
+        } else if value.contains('.') {
+            // Go does not multiply a duration by a fraction.
+            format!("time.Duration({value} * 1e9)")
+        } else {
+            format!("{value} * time.Second")
         }
     }
 
@@ -92,11 +107,13 @@ impl Field {
                 all.iter().find(|(_, name)| *name == text).map(|(word, _)| word.to_string())
             }
             _ if typed.starts_with("pt") => parse_iso(&typed[2..]).map(|it| it.to_string()),
-            Unit::Seconds if is_number => Some(typed + "s"),
+            Unit::Seconds | Unit::GoSeconds if is_number => Some(typed + "s"),
             // ShedLock reads a bare number as milliseconds.
             Unit::Millis | Unit::Iso if is_number => Some(typed + "ms"),
             Unit::Minutes if is_number => Some(typed + "m"),
-            Unit::Seconds | Unit::Millis | Unit::Iso | Unit::Minutes => Some(typed),
+            Unit::Seconds | Unit::GoSeconds | Unit::Millis | Unit::Iso | Unit::Minutes => {
+                Some(typed)
+            }
         };
         let with = |value: Value| {
             let mut query = Query::from(*params);

@@ -77,7 +77,7 @@ impl Library {
             self.fields.iter().try_fold(line.to_string(), |line, field| {
                 let gap = ["{", field.name, "}"].concat();
                 ((field.applies)(params) || !line.contains(&gap))
-                    .then(|| line.replace(&gap, &field.print(params)))
+                    .then(|| line.replace(&gap, &field.expression(params)))
             })
         };
         self.code.lines().filter_map(fill).collect::<Vec<String>>().join("\n")

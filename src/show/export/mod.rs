@@ -23,7 +23,7 @@ pub use settings::{Setting, settings};
 pub use shiviz::{PARSER, shiviz};
 
 use crate::link::Query;
-use crate::sim::Policy;
+use crate::sim::{Params, Policy};
 
 /// The address of a query on a page, made from the present address of that page. It leads to the
 /// whole page, and not to an embedded figure.
@@ -45,5 +45,17 @@ pub fn file_name(query: &Query, ending: &str) -> String {
         | Policy::Idempotent
         | Policy::Transaction => ["-", settled.storage.word()].concat(),
     };
-    format!("lock-{service}-{scenario}{storage}.{ending}")
+    // Two runs in one folder must not share a name, or a README would show the wrong one.
+    let usual = Params {
+        service: settled.service,
+        scenario: settled.scenario,
+        storage: settled.storage,
+        ..Params::default()
+    };
+    let hash = Query::from(settled)
+        .print()
+        .bytes()
+        .fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
+    let rest = if settled == usual { String::new() } else { format!("-{hash:08x}") };
+    format!("lock-{service}-{scenario}{storage}{rest}.{ending}")
 }

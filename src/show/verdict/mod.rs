@@ -73,10 +73,25 @@ pub fn verdict(run: &Run) -> Verdict {
     Verdict { title, reason, causes, is_bad: class.is_harmful() }
 }
 
+/// Of two clients whose leases overlap, the one that was dead before the other had the lock.
+fn dead_before_overlap(run: &Run, victims: &[ClientId]) -> Option<ClientId> {
+    let &[one, other] = victims else { return None };
+    let is_dead_first = |&(dead, next): &(ClientId, ClientId)| {
+        run.client(dead)
+            .crashed
+            .zip(run.client(next).got)
+            .is_some_and(|(crashed, got)| crashed < got)
+    };
+    [(one, other), (other, one)].into_iter().find(is_dead_first).map(|(dead, _)| dead)
+}
+
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     let who = clients(victims);
     match harm {
         Harm::LostUpdate => format!("{} is lost.", data_of(victims)),
+        Harm::LeaseOverlap if let Some(dead) = dead_before_overlap(run, victims) => {
+            format!("The lock passed on early, but {dead} had crashed.")
+        }
         Harm::LeaseOverlap => format!("{who} had the lock at once."),
         Harm::LateWrite if run.workload() == Workload::Cron => {
             format!("{who} sent an e-mail without the lock.")

@@ -165,6 +165,11 @@ test("an exercise in another page reports each result", async ({ page, baseURL }
   await figure.fits();
 });
 
+test("an image that poses as the current script does not decide where scripts come from", async ({ page, baseURL }) => {
+  await openHost(page, baseURL!, `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="3"></lock-simulator>`);
+  await expect(new Figure(page).says).toHaveText("Nothing is lost.");
+});
+
 test("messages from other windows are ignored", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one"></lock-simulator><iframe id="other" src="https://your.host/locks/v1/?pause=9"></iframe>`);
   const figure = new Figure(page, "#one");

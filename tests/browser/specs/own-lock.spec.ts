@@ -120,7 +120,6 @@ test("three choices lead to a recommended lock, with its code", async ({ page })
   await open(page);
   const section = page.locator("#which");
   await section.scrollIntoViewIfNeeded();
-  await section.scrollIntoViewIfNeeded();
   const before = await section.locator(".say-it").textContent();
   await section.getByRole("combobox", { name: "What I run" }).selectOption("redis");
   await expect(section.locator(".say-it")).not.toHaveText(before!);
@@ -136,7 +135,6 @@ test("three choices lead to a recommended lock, with its code", async ({ page })
 test("the recommendation begins with the lock service and the numbers of the run above", async ({ page }) => {
   await open(page, "service=redis&lease=7.5&pause=9&work=12");
   const section = page.locator("#which");
-  await section.scrollIntoViewIfNeeded();
   await section.scrollIntoViewIfNeeded();
   await expect(section.locator(".say-it")).toHaveText("Keep Redis, and let the database check the version.");
   await expect(section.locator("pre")).toContainText("px=7500");

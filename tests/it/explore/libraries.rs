@@ -118,3 +118,20 @@ fn a_leader_with_the_advised_settings_rides_out_its_outage_whenever_that_begins(
         assert_eq!(run(params).outcome.class(), OutcomeClass::Safe, "{seed}");
     }
 }
+
+#[test]
+fn settings_that_work_are_not_shortened_without_a_reason() {
+    for link in [
+        "library=redisson",
+        "library=redisson&scenario=outage&pause=60",
+        "library=redis-py&scenario=outage&pause=60",
+        "library=client-go&scenario=outage&pause=1",
+        "library=client-go&lease=167&deadline=107&interval=26&pause=140",
+        "library=laravel&starts=0,5",
+    ] {
+        assert_eq!(report(&query(link)).offer(), None, "{link}");
+    }
+    assert_eq!(advised("library=shedlock").lease, seconds(600));
+    let longer = advised("library=client-go&lease=137&deadline=107&interval=26&pause=140");
+    assert_eq!(longer.deadline, Some(seconds(107)));
+}

@@ -36,8 +36,9 @@ fn an_address_leads_to_the_whole_page_and_to_the_moment() {
 fn a_file_is_called_after_its_run() {
     let name = |link| file_name(&query(link), "svg");
     assert_eq!(name(""), "lock-etcd-pause.svg");
-    assert_eq!(name("storage=fencing&pause=3"), "lock-etcd-pause-fencing.svg");
-    assert_eq!(name(REDLOCK), "lock-redlock-clock-jump.svg");
+    assert_eq!(name("storage=fencing"), "lock-etcd-pause-fencing.svg");
+    assert!(name(REDLOCK).starts_with("lock-redlock-clock-jump-"));
+    assert_ne!(name("pause=3"), name("pause=4"));
 }
 
 #[test]

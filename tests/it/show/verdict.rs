@@ -324,3 +324,9 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         }
     }
 }
+
+#[test]
+fn a_forced_unlock_after_a_crash_is_not_told_as_two_holders() {
+    let link = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
+    assert!(said(&linked(link)).starts_with("The lock passed on early, but A had crashed."));
+}

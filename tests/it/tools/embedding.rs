@@ -92,7 +92,7 @@ fn a_usual_run_is_at_most_420_px_high_unless_five_servers_need_lanes() {
 fn a_readme_has_the_animation_unless_there_is_a_question() {
     assert_eq!(
         plain(Host::Readme, "pause=3"),
-        "[![etcd: A freezes](lock-etcd-pause.gif)](<https://your.host/locks/v1/?pause=3>)\n"
+        "[![etcd: A freezes](lock-etcd-pause-d0e6880c.gif)](<https://your.host/locks/v1/?pause=3>)\n"
     );
     let choices = Choices { question: Some(Subject::Stored), ..Choices::new(Host::Readme) };
     assert_eq!(
