@@ -147,12 +147,14 @@ fn LibraryField(page: Page, field: &'static Field) -> impl IntoView {
                 {all.iter().map(|&(_, name)| view! { <option selected=untrack(value) == name>{name}</option> }).collect_view()}
             </select>
         }),
-        Unit::Seconds | Unit::Millis | Unit::Minutes | Unit::Iso => Either::Right(view! {
-            <input type="text" size="7" autocomplete="off" prop:value=value on:change:target=move |event| {
-                enter(event.target().value());
-                event.target().set_value(&untrack(value));
-            } />
-        }),
+        Unit::Seconds | Unit::GoSeconds | Unit::Millis | Unit::Minutes | Unit::Iso => {
+            Either::Right(view! {
+                <input type="text" size="7" autocomplete="off" prop:value=value on:change:target=move |event| {
+                    enter(event.target().value());
+                    event.target().set_value(&untrack(value));
+                } />
+            })
+        }
     };
     view! {
         <label class="opt" hidden=move || !(field.applies)(&page.query.get().params)>
