@@ -36,6 +36,7 @@ pub fn of_client(run: &Run) -> Option<Next> {
             if has_outage { "Ride out this outage" } else { "Keep leading" },
             against_stepdowns(run),
         ),
+        OutcomeClass::Safe if run.has_keepalive_timeout() => ("Wait less", Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
     let tried = of_service(params)
@@ -53,11 +54,12 @@ pub fn of_client(run: &Run) -> Option<Next> {
 
 /// No lock brings back the job of a client that has died, so one missed job may be left.
 fn is_better(after: &Outcome, before: &Outcome) -> bool {
+    let is_quicker = after.class() == OutcomeClass::Safe && after.idle < before.idle;
     let is_no_worse = before.is_stuck() || after.missed <= before.missed;
     after.ending == Ending::Complete
         && after.class() >= OutcomeClass::Interrupted
         && is_no_worse
-        && (after.class() > before.class() || after.missed < before.missed)
+        && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
 /// Settings of the service that end a whole class of harms.

@@ -172,7 +172,10 @@ impl Report {
 fn longest_outage(lock: Params) -> Limit {
     // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
     // on the timing of the waiters, and the runs of a holder leave those out.
-    if lock.release == ReleaseMode::Naive && lock.has_option(ServiceOption::Release) {
+    if lock.release == ReleaseMode::Naive
+        && lock.has_option(ServiceOption::Release)
+        && lock.has_values()
+    {
         return Limit { length: Err(NoLimit::Unknown), witness: lock };
     }
     Holder::new(lock, Disruption::Outage).limit().0

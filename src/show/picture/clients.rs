@@ -180,11 +180,15 @@ impl Drawing<'_> {
             _ => false,
         };
         let both = both && !self.run.trace.events.iter().any(renews_blindly);
-        let both =
-            both && client.turn.is_none_or(|turn| self.run.turns[turn].why != Some(Ended::Revoked));
+        let why = client.turn.and_then(|turn| self.run.turns[turn].why);
+        let is_misjudged =
+            why == Some(Ended::Expired) && self.run.setup().params().goes_by_client_clocks();
+        let both = both && why != Some(Ended::Revoked) && !is_misjudged;
         let is_left_behind = |event: &Event| event.kind.left_behind() == Some(client.id);
         let words = if self.run.trace.events.iter().any(is_left_behind) {
             forms(["has it only at the old server", "at the old server", "has no lock"])
+        } else if why == Some(Ended::Shared) {
+            forms(["its connection is lent out", "shares it"])
         } else if knows {
             forms(["knows it, and writes all the same", "writes all the same"])
         } else if both {

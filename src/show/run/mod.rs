@@ -157,6 +157,14 @@ impl Run {
             && turn.span.from < client.done
     }
 
+    /// Whether a lock ended because TCP keepalive gave up on its holder.
+    pub(crate) fn has_keepalive_timeout(&self) -> bool {
+        self.turns.iter().filter(|turn| turn.why == Some(Ended::Disconnected)).any(|turn| {
+            let mut cuts = self.tries().filter(|it| it.id == turn.client).flat_map(|it| &it.cuts);
+            cuts.any(|cut| cut.span.from + self.setup().params().keepalive == turn.span.to)
+        })
+    }
+
     /// How many servers there are, if there are several.
     pub fn servers(&self) -> Option<usize> {
         Some(usize::from(self.setup().servers())).filter(|&servers| servers > 1)

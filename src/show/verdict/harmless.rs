@@ -147,7 +147,12 @@ fn crash(run: &Run, dead: &ClientAttempt) -> String {
         })?;
         let next = run.tries().find(|client| client.turn == Some(index + 1))?;
         let asked = next.asked.filter(|asked| *asked < run.turns[index].span.to)?;
-        Some(format!("{} had to wait for {}.", next.id, about(next.got?.since(asked))))
+        let why = if run.has_keepalive_timeout() {
+            " Only TCP keepalive noticed the silent host."
+        } else {
+            ""
+        };
+        Some(format!("{} had to wait for {}.{why}", next.id, about(next.got?.since(asked))))
     };
     waiter().unwrap_or_else(|| match has_saved(run, dead.id) {
         true => format!("{} crashed, but its data is saved.", dead.id),
@@ -165,7 +170,9 @@ fn went_well(run: &Run) -> String {
     };
     let got = a.got.unwrap_or_default();
     let is_held = |from| (got..a.done).contains(&from);
-    let why = if run.turns.iter().any(|turn| turn.why.is_some_and(|why| why != Ended::Released)) {
+    let why = if run.setup().params().is_pooled() {
+        "That was luck: the pool chooses the connections. Try another seed.".into()
+    } else if run.turns.iter().any(|turn| turn.why.is_some_and(|why| why != Ended::Released)) {
         "A lock ended without a release, but no write came late.".into()
     } else if a.freezes.iter().any(|freeze| is_held(freeze.from)) {
         "A woke up while the lock was still its own.".into()

@@ -2,6 +2,7 @@
 
 use lock_simulator::explore::limits::{Loss, NoLimit, Report};
 use lock_simulator::explore::search::{Bounds, Search, Violation};
+use lock_simulator::link::Query;
 use lock_simulator::link::library::refusal;
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params, Setup,
@@ -62,12 +63,8 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
 }
 
 /// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
-fn with_fault(
-    setup: &Setup,
-    lease: Duration,
-    kind: FaultKind,
-) -> impl Iterator<Item = (Time, Trace)> {
-    let lock = Params { lease, clients: 2, ..setup.as_custom() };
+fn with_fault(setup: &Setup, kind: FaultKind) -> impl Iterator<Item = (Time, Trace)> {
+    let lock = Params { clients: 2, ..setup.as_custom() };
     let message = lock.latency + lock.jitter;
     let term = if lock.workload == Workload::Leader { lock.finite_lease() } else { Duration::ZERO };
     let busy = setup.job(A).work + term + message * 6;
@@ -122,14 +119,16 @@ fn where_no_lease_fits_renewal_is_offered() {
 fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
     for setup in locks() {
         let report = Report::of(&setup);
-        let own = report.own.freeze.length.map(|longest| (setup.params().lease, longest));
-        let advised = report.lease.length.map(|lease| (lease, report.freeze));
-        for (lease, length) in own
+        let own = report.own.freeze.length.map(|longest| (setup, longest));
+        let advised = report
+            .advice
+            .map(|it| (Query::from(it.applied(*setup.params())).setup(), report.freeze));
+        for (setup, length) in own
             .into_iter()
             .chain(advised)
-            .flat_map(|(lease, length)| [(lease, length), (lease, length * 9 / 10)])
+            .flat_map(|(setup, length)| [(setup, length), (setup, length * 9 / 10)])
         {
-            for (_, trace) in with_fault(&setup, lease, FaultKind::Pause { client: A, length }) {
+            for (_, trace) in with_fault(&setup, FaultKind::Pause { client: A, length }) {
                 assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
             }
         }
@@ -141,8 +140,7 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
     for setup in locks() {
         let limits = Report::of(&setup).own;
         let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
-        for (at, trace) in with_fault(&setup, setup.params().lease, FaultKind::Crash { client: A })
-        {
+        for (at, trace) in with_fault(&setup, FaultKind::Crash { client: A }) {
             assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
         }
     }
@@ -151,12 +149,16 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
 #[test]
 fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
     for setup in sample(any_setups()).take(600) {
-        let (Report { freeze, own, lease, fitting, .. }, link) = (Report::of(&setup), link(&setup));
+        let (report, link) = (Report::of(&setup), link(&setup));
+        let is_met = report.is_met_by(&report.own);
+        let Report { freeze, own, lease, fitting, advice, .. } = report;
         assert!(fitting.is_none_or(|limits| limits.survives(freeze)), "{link}");
-        match own.survives(freeze) {
+        match is_met {
             _ if !setup.params().has_lease() => assert!(lease.length.is_err(), "{link}"),
             // The advice also has to make the library start.
             _ if refusal(setup.params()).is_some() => {}
+            // With another deadline or minimum hold, the two leases cannot be compared.
+            _ if advice.is_some_and(|it| it.deadline.or(it.hold).is_some()) => {}
             true => {
                 assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
             }
@@ -243,9 +245,7 @@ fn no_outage_within_its_limit_costs_a_holder_the_lock() {
             Err(NoLimit::Unbounded) => seconds(100),
             Err(NoLimit::Impossible | NoLimit::Unknown) => continue,
         };
-        for (at, mut trace) in
-            with_fault(&setup, setup.params().lease, FaultKind::Outage { length })
-        {
+        for (at, mut trace) in with_fault(&setup, FaultKind::Outage { length }) {
             let own = |is: fn(EventKind) -> bool| {
                 trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
             };

@@ -90,6 +90,13 @@ fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its
 }
 
 #[test]
+fn after_hours_of_waiting_for_a_dead_host_the_page_offers_a_shorter_keepalive() {
+    let trace = advisory("scenario=custom&faults=crash:A:0.3,cut:A-service:0.3");
+    assert!(said(&trace).contains("2 h 11 min. Only TCP keepalive"), "{}", said(&trace));
+    assert_eq!(remedy(&trace).keepalive, seconds(30));
+}
+
+#[test]
 fn after_the_end_of_its_session_only_a_transaction_stops_the_old_holder() {
     for scenario in ["scenario=revoke", "scenario=failover"] {
         let plain = advisory(scenario);
