@@ -99,7 +99,12 @@ impl Demand {
         let holder = |lease| {
             let is_allowed =
                 refusal(&with(lease)).is_none() && self.hold.is_none_or(|hold| hold <= lease);
-            is_allowed.then(|| Holder::new(with(lease), self.disruption))
+            // The limit for outages ends with the work. The lease must also last until the release.
+            let lasts = || {
+                self.disruption == Disruption::Freeze
+                    || Holder::new(with(lease), Disruption::Freeze).survives(Duration::ZERO)
+            };
+            (is_allowed && lasts()).then(|| Holder::new(with(lease), self.disruption))
         };
         let survives =
             |steps: &u64| holder(self.step * *steps).is_some_and(|it| it.survives(self.length));
