@@ -39,6 +39,9 @@ pub fn Caption(page: Page) -> impl IntoView {
     let why = move || match feedback() {
         Some(feedback) => feedback,
         None if is_at_rest() && question().is_none() => page.verdict().reason,
+        None if is_at_rest() && page.place == Place::Page && !page.is_presented.get() => {
+            "To ask somebody else, send them the address of this page.".into()
+        }
         None => String::new(),
     };
     // One button for both, so that it keeps the focus.

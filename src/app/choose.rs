@@ -6,7 +6,7 @@ use super::live::Live;
 use super::page::Page;
 use super::share::copy;
 use crate::link::Query;
-use crate::tools::choose::{Harm, Have, Syntax, System, Target, choose, highlight};
+use crate::tools::choose::{Harm, Have, Syntax, System, Target, choose, highlight, timeout};
 
 /// Three choices, and what we recommend then. The lock service is that of the run above, until a
 /// reader chooses another.
@@ -16,7 +16,7 @@ pub fn Choose(page: Page) -> impl IntoView {
     let service = Memo::new(move |_| page.query.with(|query| query.params.service));
     let above = Have::of(service.get_untracked()).unwrap_or(usual.have);
     let system = RwSignal::new(System { have: above, ..usual });
-    let lease = Memo::new(move |_| page.query.with(|query| query.params.lease));
+    let lease = Memo::new(move |_| timeout(system.get().have, &page.query.read().params));
     let advice = Memo::new(move |_| choose(system.get(), lease.get()));
     Effect::watch(
         move || service.get(),

@@ -98,7 +98,7 @@ pub static SYMPTOMS: &[Symptom] = &[
                 "library=redis-py&scenario=normal&lease=60&work=40",
             ),
             (
-                "Or renew the lock during the work. This does not help against a freeze.",
+                "Or renew the lock during the work, in redis-py with reacquire(). This does not help against a freeze.",
                 "library=redis-py&scenario=normal&lease=30&renew=on&work=40",
             ),
         ],

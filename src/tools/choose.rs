@@ -167,6 +167,13 @@ impl Advice {
     }
 }
 
+/// The lease for [`choose`]: the reader's, or twice the work and the freeze if their lock has none.
+pub fn timeout(have: Have, params: &Params) -> Duration {
+    let own = params.lease.finite().filter(|_| params.has_lease() && have != Have::Postgres);
+    let ample = ((params.work + params.pause) * 2).round_up(Duration::from_secs(1));
+    own.unwrap_or(ample.clamp(*limits::LEASE.start(), *limits::LEASE.end()))
+}
+
 /// Recommends a lock and a check. The code has the reader's lease, rounded up to its library's unit.
 pub fn choose(system: System, lease: Duration) -> Advice {
     let Recipe { lock, check, libraries, template } = recipe(system);
@@ -191,8 +198,10 @@ pub fn choose(system: System, lease: Duration) -> Advice {
             lease.as_millis()
         ),
         Have::Postgres => {
-            " Your lease limits the work: PostgreSQL ends a session that is silent for longer."
-                .into()
+            format!(
+                " Here PostgreSQL ends a transaction that is silent for {}. Keep that above your work. The limits above leave this timeout out.",
+                seconds(lease)
+            )
         }
         Have::Etcd | Have::ZooKeeper if granted > lease => {
             format!(" By default, {} raises your lease to {}.", lock.says(), seconds(granted))

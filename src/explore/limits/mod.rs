@@ -103,16 +103,12 @@ impl Report {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
         let is_refused = refusal(&self.lock).is_some();
         let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
-        if advice.lease <= self.own.lease
-            && (!self.may_shorten || runs_twice)
-            && !is_refused
-            && self.is_met_by(&self.own)
-        {
-            return self.own.lease.finite().map(|lease| LeaseOffer {
-                lease,
-                deadline: None,
-                ..advice
-            });
+        let keeps_lease = !self.may_shorten || runs_twice;
+        if keeps_lease && let Some(kept) = self.with_own_lease(advice) {
+            return Some(kept);
+        }
+        if !self.may_shorten && self.own.lease.finite().is_none() {
+            return None;
         }
         // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
         // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
@@ -125,10 +121,18 @@ impl Report {
         (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
     }
 
-    /// The settings that fit, in the syntax of the reader's library.
+    /// Settings that fit, in the syntax of the reader's library. A lease that fits already stays,
+    /// with the reader's safety margin.
     pub fn code(&self) -> Option<String> {
         let advice = self.harmless_advice()?;
-        Some(self.library?.code(&advice.applied(self.lock)))
+        Some(self.library?.code(&self.with_own_lease(advice).unwrap_or(advice).applied(self.lock)))
+    }
+
+    /// The same advice with the reader's lease, if that is long enough.
+    fn with_own_lease(&self, advice: LeaseOffer) -> Option<LeaseOffer> {
+        let fits = refusal(&self.lock).is_none() && self.is_met_by(&self.own);
+        let lease = self.own.lease.finite().filter(|own| fits && *own >= advice.lease)?;
+        Some(LeaseOffer { lease, deadline: None, ..advice })
     }
 
     /// Whether these limits cover the reader's freeze, or the reader's outage.

@@ -86,6 +86,9 @@ impl Report {
                 let costs = if self.is_met_by(&self.own) { "never costs" } else { "can cost" };
                 format!("An outage of {} {costs} you the lock.", in_units(outage))
             }
+            _ if sends && self.freeze.is_zero() => {
+                "With these timers and no fault, no e-mail arrives twice.".into()
+            }
             _ if self.freeze.is_zero() => "If nothing fails, you keep the lock.".into(),
             _ if self.own.survives(self.freeze) => format!("{freeze} never costs you the lock."),
             _ => format!("{freeze} can cost you the lock."),
@@ -95,7 +98,9 @@ impl Report {
                 "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
             }
             Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
-            _ if sends => "No lease rules out a second e-mail. An idempotency key does.",
+            _ if sends => {
+                "A longer delay can always cause a second e-mail. Only an idempotency key rules that out."
+            }
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
                 "A longer lease only moves the limit. The right check at the storage prevents the loss."
             }
@@ -160,7 +165,7 @@ impl Report {
             },
             Row {
                 question: if self.is_scheduled() {
-                    "Can the e-mail be sent twice?"
+                    "Can some delay send the e-mail twice?"
                 } else {
                     "Can one fault lose data?"
                 },

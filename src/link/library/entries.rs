@@ -32,7 +32,7 @@ pub const LIBRARIES: &[Library] = &[
     },
     Library {
         word: "shedlock",
-        name: "ShedLock",
+        name: "ShedLock (Spring)",
         version: "7.9",
         source: "https://github.com/lukas-krecan/ShedLock",
         defaults: "service=shedlock&workload=cron&lease=10m&every=1h",

@@ -78,7 +78,7 @@ fn the_advice_for_every_library_fits_and_is_final() {
         let params = first.advice.expect(library.word).applied(own.params);
         let second = report(&Query { params, ..own });
         assert!(second.is_met_by(&second.own), "{}", library.word);
-        assert_eq!((second.offer(), first.code()), (None, Some(library.code(&params))));
+        assert_eq!((second.offer(), second.code()), (None, Some(library.code(&params))));
     }
 }
 
@@ -132,6 +132,8 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
         assert_eq!(report(&query(link)).offer(), None, "{link}");
     }
     assert_eq!(advised("library=shedlock").lease, seconds(600));
+    let margin = report(&query("library=redis-py&lease=60&work=40")).code();
+    assert!(margin.is_some_and(|it| it.contains("timeout=60")));
     let longer = advised("library=client-go&lease=137&deadline=107&interval=26&pause=140");
     assert_eq!(longer.deadline, Some(seconds(107)));
 }

@@ -134,3 +134,12 @@ fn somebody_who_runs_only_postgresql_is_sent_to_no_other_lock_service() {
         );
     }
 }
+
+#[test]
+fn the_timeout_in_code_for_postgresql_outlasts_the_work() {
+    let params = *crate::support::linked("service=postgres&work=40").setup.params();
+    assert!(
+        lock_simulator::tools::choose::timeout(Have::Postgres, &params)
+            > params.work + params.pause
+    );
+}
