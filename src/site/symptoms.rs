@@ -75,7 +75,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         fixes: &[
             (
                 "Set lockAtLeastFor above the largest gap between your timers, here to 5 min. Keep lockAtMostFor above the work, and turn on usingDbTime(). The price: the job cannot run again during that time.",
-                "library=shedlock&scenario=late&pause=2&hold=5m&dbtime=on",
+                "library=shedlock&scenario=late&pause=2&hold=300&dbtime=on",
             ),
             (
                 "Send an idempotency key, so that the receiver drops the second message. This works however late a timer is.",
@@ -134,7 +134,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         run: "library=laravel&scenario=crash&every=10m",
         fixes: &[(
             "Set the expiry a little above your longest work, here to 5 min. The price: a job that takes longer can overlap with the next one.",
-            "library=laravel&scenario=crash&lease=5m&every=10m",
+            "library=laravel&scenario=crash&lease=300&every=10m",
         )],
         incidents: &[],
         reports: &["laravel/framework/issues/36964", "laravel/framework/pull/40135"],

@@ -1,5 +1,6 @@
 //! One setting of a library, in that library's unit.
 
+use crate::link::value::parse_seconds;
 use crate::link::{KEYS, Key, Query, Value};
 use crate::sim::{Duration, Params, Protocol};
 
@@ -120,6 +121,9 @@ impl Field {
             (key.set)(&mut query, value);
             ((key.get)(&query.settled()) == value).then_some(query.params)
         };
+        // Not every key takes a unit.
+        let word = word
+            .map(|word| parse_seconds(&word).map_or(word, |it| key.kind.print(Value::Length(it))));
         word.and_then(|word| with(key.kind.parse(&word)?)).ok_or_else(|| {
             let (name, now) = (self.name, self.print(params));
             let range = key.kind.ends().map(|(least, most)| {
@@ -148,8 +152,6 @@ fn print_iso(length: Duration) -> String {
 /// Reads what follows `PT`, in small letters.
 fn parse_iso(text: &str) -> Option<Duration> {
     const UNITS: [char; 3] = ['h', 'm', 's'];
-    let add = |sum: Duration, part: &str| {
-        Some(sum + crate::link::schema::WORK.kind.parse(part)?.length()?)
-    };
+    let add = |sum: Duration, part: &str| Some(sum + parse_seconds(part)?);
     text.split_inclusive(UNITS).try_fold(Duration::ZERO, add).filter(|_| text.ends_with(UNITS))
 }
