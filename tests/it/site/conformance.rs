@@ -160,13 +160,12 @@ fn the_table_says_which_services_had_only_selected_cases() {
 
 #[test]
 fn a_run_that_failed_is_published_with_its_versions_and_the_explanation() {
-    let mut case = cases().pop().expect("there are cases");
+    let mut case = cases().remove(0);
     case.runs.truncate(2);
-    (case.runs[0].timeline, case.runs[0].programs) = (Err("no port".into()), "kazoo 0.1".into());
+    (case.runs[0].timeline, case.runs[0].programs) = (Err("no port".into()), "kube 0.1".into());
     case.explanation = Some("It was taken.".into());
     let page = conformance(&whole(), &[case]);
-    for part in ["1 of 2 runs agree", "✗", "A run failed: no port", "kazoo 0.1", "It was taken."]
-    {
+    for part in ["1 of 2 runs agree", "✗", "A run failed: no port", "kube 0.1", "It was taken."] {
         assert!(page.contains(part), "{part}");
     }
 }
