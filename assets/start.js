@@ -29,7 +29,9 @@ async function keepOffline() {
   for (const { url } of await cache.keys()) if (/\/app-/.test(url) && !url.startsWith(release)) await cache.delete(url);
   const loaded = performance.getEntriesByType("resource").map(({ name }) => name);
   const always = ["./", document.querySelector("link[rel=icon]").href, script, wasm].map((file) => at(file).href);
-  await cache.addAll([...new Set([...always, ...loaded.filter((name) => name.startsWith(release))])]);
+  // The article's pictures load when a reader comes near, and by then the network may be gone.
+  const pictures = [...document.images].map(({ src }) => src);
+  await cache.addAll([...new Set([...always, ...pictures, ...loaded.filter((name) => name.startsWith(release))])]);
 }
 
 const first = document.getElementById("simulator").innerHTML;

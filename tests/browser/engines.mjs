@@ -89,7 +89,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("the story plays, pauses, goes on by keys, and ends", async () => {
       await open();
       await (await find(".play")).click();
-      await says(".cap", "A gets the lock on a lease");
+      await says(".cap", "A gets the lock. Its lease lasts");
       await (await find(".play")).click();
       await (await find(".play")).sendKeys(Key.ARROW_RIGHT);
       await says(".cap", "Then A freezes for 8 s.");
