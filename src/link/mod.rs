@@ -168,6 +168,7 @@ impl Query {
             reader.query.params = Setup::default().as_custom();
         }
         let Reader { mut query, mut notices, .. } = reader;
+        query.view.library = query.library();
         if let Some(text) = compare {
             let wrong = query.read_other(&text).into_iter();
             notices.extend(wrong.map(|notice| Notice::InCompare(notice.into())));

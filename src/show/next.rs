@@ -178,7 +178,13 @@ fn remedy(run: &Run) -> Next {
     }
     if params.allows(Policy::Transaction) {
         let together = Params { storage: Policy::Transaction, ..*params };
-        remedies = vec![("write in the lock’s transaction", together)];
+        // A lock with a lease is a row, which the program has to check by itself.
+        let how = if params.has_lease() {
+            "check the lock at commit, and replicate synchronously"
+        } else {
+            "write in the lock’s transaction"
+        };
+        remedies = vec![(how, together)];
     }
     remedies.retain(|(_, remedy)| remedy != params);
     let tried =

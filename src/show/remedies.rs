@@ -4,6 +4,7 @@ use super::next::{Action, Next};
 use super::phrases::seconds;
 use super::run::{NEVER, Run, ServiceFaultKind};
 use crate::link::Query;
+use crate::link::library::refusal;
 use crate::sim::{
     ClientId, Duration, Ending, Fault, FaultKind, Outcome, OutcomeClass, Params, Policy, Pool,
     Renewal, Setup, Start, Unlock,
@@ -43,6 +44,7 @@ pub fn of_client(run: &Run) -> Option<Next> {
         .into_iter()
         .chain(candidates)
         .filter(|(_, it)| *it != params && Setup::new(*it).is_ok())
+        .filter(|(_, it)| refusal(it).is_none() || refusal(&params).is_some())
         .map(|(how, it)| {
             let setup = Query::from(it).setup();
             (how, *setup.params(), Outcome::of(setup))
@@ -92,6 +94,9 @@ fn longest_work(run: &Run) -> Duration {
 }
 
 fn with_lease(params: Params, lease: Duration) -> Candidate {
+    // Some services have a minimum.
+    let granted = Params { lease, ..params }.profile().granted_lease;
+    let lease = lease.max(granted.finite().unwrap_or_default());
     (format!("use a lease of {}", seconds(lease)), Params { lease, ..params })
 }
 

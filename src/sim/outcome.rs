@@ -216,7 +216,7 @@ impl Outcome {
             OutcomeClass::Interrupted
         } else if self.ending == Ending::CutShort {
             OutcomeClass::Incomplete
-        } else if has_lock_failed || self.late_rejected + self.deduplicated > 0 {
+        } else if has_lock_failed || self.rejected > 0 {
             OutcomeClass::Protected
         } else {
             OutcomeClass::Safe

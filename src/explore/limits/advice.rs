@@ -97,18 +97,19 @@ impl Demand {
             return None;
         }
         let with = |lease| self.offer(lock, lease).applied(lock);
-        let holder = |lease| {
+        let holder = |run: Params| {
             let is_allowed =
-                refusal(&with(lease)).is_none() && self.hold.is_none_or(|hold| hold <= lease);
+                refusal(&run).is_none() && self.hold.is_none_or(|hold| hold <= run.lease);
             // The limit for outages ends with the work. The lease must also last until the release.
             let lasts = || {
                 self.disruption == Disruption::Freeze
-                    || Holder::new(with(lease), Disruption::Freeze).survives(Duration::ZERO)
+                    || Holder::new(run, Disruption::Freeze).survives(Duration::ZERO)
             };
-            (is_allowed && lasts()).then(|| Holder::new(with(lease), self.disruption))
+            (is_allowed && lasts()).then(|| Holder::new(run, self.disruption))
         };
-        let survives =
-            |steps: &u64| holder(self.step * *steps).is_some_and(|it| it.survives(self.length));
+        let survives = |steps: &u64| {
+            holder(with(self.step * *steps)).is_some_and(|it| it.survives(self.length))
+        };
         // Runs with a long lease are slow, so short ones are tried first.
         let longest = limits::LEASE.end().as_millis() / self.step.as_millis();
         let powers = (0..=longest.ilog2()).map(|power| 1 << power);
@@ -119,15 +120,17 @@ impl Demand {
             if survives(&middle) { enough = middle } else { too_short = middle }
         }
         // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
-        let fits =
-            |&lease: &Duration| holder(lease).is_some_and(|it| covers(it.longest().0, self.length));
-        let lease = (enough..=longest).take(120).map(|steps| self.step * steps).find(fits)?;
+        let fits = |run| holder(run).is_some_and(|it| covers(it.longest().0, self.length));
+        let lease = (enough..=longest)
+            .take(120)
+            .map(|steps| self.step * steps)
+            .find(|&it| fits(with(it)))?;
         // A service may grant more than was asked for.
         let lease = lease.max(with(lease).profile().granted_lease);
         let own = lock.profile().granted_lease;
-        Some(self.offer(
-            lock,
-            if own < lease && self.step == SECOND && fits(&own) { own } else { lease },
-        ))
+        // With its own deadline, the reader's lease can fit where that of an offer does not.
+        let own = LeaseOffer { hold: self.hold, ..LeaseOffer::of(own) };
+        let keeps_own = own.lease < lease && self.step == SECOND && fits(own.applied(lock));
+        Some(if keeps_own { own } else { self.offer(lock, lease) })
     }
 }

@@ -122,6 +122,8 @@ impl Report {
         };
         let warning = if self.is_worse_for_run {
             " The run above ends worse with the lease that fits."
+        } else if sends && lock.work >= lock.every {
+            " Your work takes longer than its period, so some jobs are skipped."
         } else {
             ""
         };

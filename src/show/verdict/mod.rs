@@ -55,7 +55,7 @@ pub fn verdict(run: &Run) -> Verdict {
         reason += &format!(" Also, {}.", clauses(run, &conditions));
     }
     if main.is_some_and(|main| main.harm == Harm::Stepdown) {
-        reason += " Giving up is the price of safety.";
+        reason += progress::price(run);
     }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
         if main.is_none_or(|main| main.causes != other.causes) {

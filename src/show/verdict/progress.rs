@@ -5,7 +5,7 @@ use super::harmless::end_of_work;
 use crate::show::phrases::{about, number, seconds};
 use crate::show::run::{NEVER, Run, ServiceFaultKind};
 use crate::show::words::{capital, service_name};
-use crate::sim::{Ended, Policy};
+use crate::sim::{Duration, Ended, GaveUp, Policy};
 
 /// How the second sender of the first duplicate came by the lock.
 pub fn duplicate(run: &Run) -> Option<String> {
@@ -60,6 +60,26 @@ pub fn overtime(run: &Run) -> Option<String> {
     })
 }
 
+/// What a leader gained by giving up.
+pub fn price(run: &Run) -> &'static str {
+    // Libraries look at their timers about once a second.
+    let is_late = run.tries().any(|it| {
+        it.gave_up.is_some_and(|(at, why)| {
+            why == GaveUp::Resigned
+                && run
+                    .lease_end(it.id, at)
+                    .is_some_and(|end| at.since(end) > Duration::from_secs(2))
+        })
+    });
+    if run.trace.outcome.is_guarded {
+        " It could not know that the lock was still its own."
+    } else if is_late {
+        " It stopped only after its lease was over, too late to be safe."
+    } else {
+        " Giving up is the price of safety."
+    }
+}
+
 /// How many jobs were missed, and which lock stood in their way.
 pub fn missed(run: &Run) -> String {
     let last = run.longest_miss().last();
@@ -72,7 +92,10 @@ pub fn missed(run: &Run) -> String {
         1 => "One job was".into(),
         many => format!("{} jobs were", capital(&number(many as usize))),
     };
-    format!("{} {count} missed.", blocker.unwrap_or_default())
+    let delay =
+        run.held_back.first().map(|it| format!(" The lock-delay added {}.", about(it.length())));
+    let delay = delay.unwrap_or_default();
+    format!("{}{delay} {count} missed.", blocker.unwrap_or_default())
 }
 
 /// Why the lock never becomes free, if it does not.

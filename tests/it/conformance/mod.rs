@@ -39,7 +39,7 @@ fn a_case_has_an_explanation_exactly_if_a_run_differs_from_the_model() {
 fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
     for case in cases() {
         let setup = setup(&case.query);
-        let Some(fault) = setup.faults().iter().next().copied() else { continue };
+        let Some(fault) = setup.faults().first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
         let limits = std::cell::LazyCell::new(|| Report::of(&setup).own);
         for real in case.runs.iter().flat_map(|run| &run.timeline) {

@@ -91,7 +91,7 @@ fn the_settings_for_problems_on_call_mend_their_runs() {
             "\"PT2H\", lockAtLeastFor = \"PT3M1S\"",
         ),
         ("library=redis-py&lease=30&work=40", "timeout=49,"),
-        ("library=redisson&pause=30&work=60", "setLockWatchdogTimeout(46000);"),
+        ("library=redisson&pause=31&work=60", "setLockWatchdogTimeout(47000);"),
     ] {
         let found = report(&query(link)).code().expect(link);
         assert!(found.contains(code), "{found}");
@@ -136,4 +136,10 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
     assert!(margin.is_some_and(|it| it.contains("timeout=60")));
     let longer = advised("library=client-go&lease=137&deadline=107&interval=26&pause=140");
     assert_eq!(longer.deadline, Some(seconds(107)));
+}
+
+#[test]
+fn the_shortest_lease_is_never_longer_than_one_that_fits() {
+    let link = "service=kubernetes&workload=leader&scenario=outage&lease=70&pause=30&deadline=45";
+    assert_eq!(report(&query(link)).lease.length, Ok(seconds(70)));
 }

@@ -330,3 +330,22 @@ fn a_forced_unlock_after_a_crash_is_not_told_as_two_holders() {
     let link = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
     assert!(said(&linked(link)).starts_with("The lock passed on early, but A had crashed."));
 }
+
+#[test]
+fn words_about_the_locks_in_production_name_what_they_rest_on() {
+    for (link, words) in [
+        ("service=shedlock&scenario=failover", "replicate synchronously"),
+        ("service=consul&workload=cron&scenario=crash&lease=60", "The lock-delay added 15 s."),
+        ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
+        (
+            "service=consul&workload=leader&scenario=outage&lease=15&pause=400",
+            "too late to be safe",
+        ),
+        ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
+    ] {
+        let trace = linked(link);
+        let how = next(&Run::new(trace.clone())).how;
+        let all = format!("{} {} {how}", trace.outcome.class().word(), said(&trace));
+        assert!(all.contains(words), "{link}: {all}");
+    }
+}

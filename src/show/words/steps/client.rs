@@ -21,7 +21,12 @@ impl StepWriter<'_> {
             },
             EventKind::Refused { .. } => self.tell_refusal(index)?,
             EventKind::Acquired { .. } if !self.setup.params().has_lease() => {
-                format!("{me} hears that it has the lock, for as long as its connection lives.")
+                let scope = if self.setup.params().storage == Policy::Transaction {
+                    "transaction"
+                } else {
+                    "connection"
+                };
+                format!("{me} hears that it has the lock, for as long as its {scope} lives.")
             }
             EventKind::PromiseOver if !self.setup.params().has_lease() => return None,
             EventKind::Acquired { token, value, until } => {
