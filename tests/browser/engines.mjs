@@ -92,7 +92,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".cap", "A gets the lock. Its lease lasts");
       await (await find(".play")).click();
       await (await find(".play")).sendKeys(Key.ARROW_RIGHT);
-      await says(".cap", "Then A freezes for 8 s.");
+      await says(".cap", "A reads the file.");
       await (await find(".skip")).click();
       await says(".cap", "B’s data is lost.");
     });
@@ -126,15 +126,16 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".cap", "Nothing is lost.");
     });
 
-    test("a step leads to its moment, and the servers can be shown one by one", async () => {
+    test("a step leads to its moment, while the picture stays in view", async () => {
       await open("?service=redlock&scenario=clock-jump");
       await says(".log", "The clock of redis 3 jumps ahead by 6 s.");
       const step = await page.findElement(By.xpath("//ol//button[contains(., 'The storage saves A')]"));
       await step.click();
       await says(".log [aria-current=step]", "The storage saves A");
+      assert.ok(await page.executeScript(() => document.querySelector(".stage").getBoundingClientRect().bottom > 300));
+      await page.executeScript(() => scrollTo(0, 0));
       await (await find(".skip")).click();
-      await (await find(".servers")).click();
-      await says(".servers", "Show as one");
+      await says(".cap", "A’s data is lost.");
     });
 
     test("another run can be compared with this one, and taken away again", async () => {

@@ -182,7 +182,7 @@ pub fn pressed(times: &FaultTimes, who: Node, at: Time) -> Option<(Fault, String
 pub fn next_fault(times: &FaultTimes) -> Fault {
     let pause = |client, millis, length| {
         let start = Start::At(Time::ZERO + Duration::from_millis(millis));
-        let first = offered(Node::Client(client), times).first().copied();
+        let first = offered(Node::Client(client), times).first().or(times.offered.first()).copied();
         let kind = first.unwrap_or(FaultKind::Pause { client, length });
         Fault { start, kind: kind.lasting(length) }
     };

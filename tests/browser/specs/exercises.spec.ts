@@ -23,6 +23,9 @@ const SOLUTIONS: Action[][] = [
   [ADD, what("cannot reach server 1"), at("0"), ADD, ["combobox", "Who", "Server 2"], what("dies, and forgets its locks"), at("0.1"), lasts("0.1")],
   [["button", "It cannot be done"]],
   FAILOVER,
+  [["combobox", "Who", "B"], at("0"), lasts("12")],
+  [what("hangs, and never recovers")],
+  [["button", "Remove this fault"], ADD, at("9")],
 ];
 
 async function byTouch(control: Locator, [role, , value]: Action) {
