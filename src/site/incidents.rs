@@ -263,9 +263,9 @@ pub static INCIDENTS: &[Incident] = &[
         },
         year: 2012,
         kind: ReportKind::Warning,
-        happened: "service=redis&scenario=custom&faults=jump:redis1:acquired:172800",
+        happened: "service=redis&scenario=custom&faults=jump:redis1:acquired:48h",
         remedy: "Slew the clock. It gains next to nothing while A has the lock. (Two days would take eleven years.)",
-        remedied: "service=redis&scenario=custom&faults=jump:redis1:acquired:172800&clock=slew",
+        remedied: "service=redis&scenario=custom&faults=jump:redis1:acquired:48h&clock=slew",
     },
     Incident {
         title: "A waiter whose session has ended",

@@ -20,7 +20,8 @@ for (const [entry, harm, button, result] of [
     await expect(says(page)).toHaveText(harm);
     expect(await scrollsSideways(page)).toBe(false);
     await page.getByRole("button", { name: button }).click();
-    await expect(says(page)).toHaveText(result);
+    // The mended run is played before its verdict.
+    await expect(says(page)).toHaveText(result, { timeout: 25_000 });
     expect(heard).toEqual([]);
   });
 }

@@ -143,7 +143,7 @@ fn the_runs_show_what_the_stories_tell() {
             "A takes no chance, and stops without writing",
         ),
         ("redbeat#163", &["So A’s lock is gone"], "etcd has a new leader"),
-        ("redis#416", &["jumps ahead by 172800 s", "A’s key expires"], "little by little"),
+        ("redis#416", &["jumps ahead by 48 h", "A’s key expires"], "little by little"),
         (
             "etcd#9921",
             &["B’s session is over", "gives the lock to C", "“from C” is lost"],
