@@ -168,6 +168,7 @@ impl Judge {
 
     fn reject(&mut self, write: Write, why: Refusal) {
         self.outcome.rejected += 1;
+        self.outcome.fenced += u32::from(matches!(why, Refusal::Token { .. }));
         self.outcome.deduplicated += u32::from(why == Refusal::Duplicate);
         if self.is_late(write.client) {
             self.outcome.late_rejected += 1;

@@ -102,6 +102,10 @@ pub struct Outcome {
     pub duplicates: u32,
     /// How many such e-mails the receiver dropped.
     pub deduplicated: u32,
+    /// How many writes were refused for an old token. Not all are late: client-go takes a lost lock
+    /// again without telling its program.
+    #[serde(skip)]
+    pub fenced: u32,
     /// In how many periods nobody did the job.
     pub missed: u32,
     /// How many leaders gave up while the lock was still theirs.
@@ -216,7 +220,7 @@ impl Outcome {
             OutcomeClass::Interrupted
         } else if self.ending == Ending::CutShort {
             OutcomeClass::Incomplete
-        } else if has_lock_failed || self.rejected > 0 {
+        } else if has_lock_failed || self.late_rejected + self.fenced + self.deduplicated > 0 {
             OutcomeClass::Protected
         } else {
             OutcomeClass::Safe

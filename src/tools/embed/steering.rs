@@ -52,6 +52,6 @@ mod tests {
             of("service=redis&storage=fencing", "storage=fencing", "service=redis"),
             "storage=fencing"
         );
-        assert_eq!(of("lease=900", "lease=900&pause=3", ""), "lease=900&pause=3");
+        assert_eq!(of("lease=0", "lease=0&pause=3", ""), "lease=0&pause=3");
     }
 }

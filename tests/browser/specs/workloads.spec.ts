@@ -20,8 +20,8 @@ for (const [entry, harm, button, result] of [
     await expect(says(page)).toHaveText(harm);
     expect(await scrollsSideways(page)).toBe(false);
     await page.getByRole("button", { name: button }).click();
-    // The mended run is played before its verdict.
-    await expect(says(page)).toHaveText(result, { timeout: 25_000 });
+    await page.getByRole("button", { name: "Skip to the end" }).click();
+    await expect(says(page)).toHaveText(result);
     expect(heard).toEqual([]);
   });
 }

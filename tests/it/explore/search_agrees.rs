@@ -124,7 +124,13 @@ fn a_search_counts_as_many_schedules_as_there_are() {
 
 #[test]
 fn the_search_agrees_with_brute_force_with_every_key() {
-    for setup in search_bases().take(40) {
+    // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
+    // The model checker covers such runs.
+    let is_small = |setup: &Setup| {
+        let bounds = |&violation| Bounds { violation, max_faults: 1, kinds: Kinds::ALL };
+        Violation::ALL.iter().all(|it| !Search::new(setup, bounds(it)).advance(1_500_000))
+    };
+    for setup in search_bases().filter(is_small).take(40) {
         assert_agree_on(*setup.params(), Kinds::ALL, 1);
     }
 }
