@@ -134,7 +134,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".log [aria-current=step]", "The storage saves A");
       assert.ok(await page.executeScript(() => document.querySelector(".stage").getBoundingClientRect().bottom > 300));
       await page.executeScript(() => scrollTo(0, 0));
-      await (await find(".skip")).click();
+      // WebDriver's own click would scroll the button to the middle of the window, behind the picture.
+      await page.actions().move({ origin: await find(".skip") }).click().perform();
       await says(".cap", "A’s data is lost.");
     });
 
@@ -192,7 +193,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     });
 
     test("a bad link is explained, and the rest of it is used", async () => {
-      await open("?lease=900&pause=3");
+      await open("?lease=0&pause=3");
       await says(".notice:not(.failure)", "lease");
       await says(".cap", "Nothing is lost.");
     });
