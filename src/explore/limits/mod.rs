@@ -15,8 +15,8 @@ pub use words::{ASSUMPTIONS, Row};
 use crate::link::Query;
 use crate::link::library::{Library, refusal};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Outcome, Params, ReleaseMode, Renewal,
-    Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Params, ReleaseMode,
+    Renewal, Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -141,6 +141,26 @@ impl Report {
             && self.outage.is_none_or(|it| covers(limits.outage.length, it))
     }
 
+    fn unknown(lock: Params, freeze: Duration, library: Option<&'static Library>) -> Report {
+        let unknown = Limit { length: Err(NoLimit::Unknown), witness: lock };
+        let loss =
+            if lock.guarantee() == Guarantee::Always { Loss::RuledOut } else { Loss::NotFound };
+        let lease = lock.profile().granted_lease;
+        Report {
+            freeze,
+            own: Limits { lease, freeze: unknown, outage: unknown, takeover: unknown, loss },
+            lease: unknown,
+            fitting: None,
+            is_worse_for_run: false,
+            with_renewal: None,
+            outage: None,
+            advice: None,
+            may_shorten: false,
+            lock,
+            library,
+        }
+    }
+
     /// Works out all answers. The faults of the setup play no part in the limits.
     pub fn of(setup: &Setup) -> Report {
         Report::with_library(setup, None)
@@ -151,6 +171,9 @@ impl Report {
         let params = setup.as_custom();
         let freeze = if !setup.params().is_pause_freeze() { Duration::ZERO } else { params.pause };
         let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
+        if has_too_many_renewals(&lock) {
+            return Report::unknown(lock, freeze, library);
+        }
         let demand = Demand::of(setup, library);
         let advice = demand.shortest(lock);
         let advised = advice.unwrap_or(LeaseOffer::of(*limits::LEASE.end())).applied(lock);
@@ -197,6 +220,15 @@ fn longest_outage(lock: Params) -> Limit {
         return Limit { length: Err(NoLimit::Unknown), witness: lock };
     }
     Holder::new(lock, Disruption::Outage).limit().0
+}
+
+/// Whether one lease, or one deadline, has so many tries to renew that runs would be cut short. Trying
+/// them all would also block the page.
+fn has_too_many_renewals(lock: &Params) -> bool {
+    const MOST: u64 = 50_000;
+    let lease = lock.finite_lease();
+    let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
+    lock.has_renewals() && (lease > lock.interval_for(lease) * MOST || is_patient)
 }
 
 fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {

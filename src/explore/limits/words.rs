@@ -69,6 +69,10 @@ impl Report {
 
     /// The main answer, and what follows from it.
     pub fn summary(&self) -> (String, String) {
+        if self.lease.length == Err(NoLimit::Unknown) {
+            let why = "These settings have too many renewals to try. Use a longer interval or a shorter deadline.";
+            return ("The limits are not known.".into(), why.into());
+        }
         let freeze = format!("A freeze of {}", in_units(self.freeze));
         let lock = self.lease.witness;
         let sends = self.is_scheduled();

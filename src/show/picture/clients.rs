@@ -164,7 +164,10 @@ impl Drawing<'_> {
             let from = self.x(free.max(cut.map_or(Time::ZERO, |cut| cut.span.from)));
             let ink = Ink::Client(client.id, Shade::On);
             let label = self.in_bar(words, from, self.x(has), lane.middle(), ink);
-            self.label(5, Label { ground: Ground::OverTears(Ink::of(client.id)), ..label });
+            // The arrows of other clients cross this bar.
+            let wish =
+                Wish { keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid], ..label.wish };
+            self.label(5, Label { wish, ground: Ground::OverTears(Ink::of(client.id)), ..label });
         }
         let Some(lost) = client.lost.filter(|_| client.hangs.is_empty()) else {
             return;

@@ -46,7 +46,7 @@ pub enum Ground {
     Bare,
     /// A ground of their own.
     Own(Ink),
-    /// The colour of their bar, where that is torn.
+    /// The colour of their bar, where that is torn or a line crosses it.
     OverTears(Ink),
     /// The colour of a piece of a bar, between two columns. It fills that piece, unless the piece
     /// is much wider than the words.
@@ -143,7 +143,7 @@ impl Drawing<'_> {
                 Some((ink, box_at(from + 1.0, to - from - 2.0)))
             }
             Ground::Piece(ink, ..) => Some((ink, box_at(placed.x - 4.0, length + 8.0))),
-            Ground::OverTears(ink) if self.is_torn(&placed) => {
+            Ground::OverTears(ink) if placed.is_over => {
                 Some((ink, box_at(placed.x - 4.0, placed.width + 8.0)))
             }
             Ground::Bare if placed.is_over && !matches!(label.shown, Shown::WithBar) => {
@@ -177,11 +177,6 @@ impl Drawing<'_> {
                 label.words[from..].iter().find(fits).cloned()
             }
         }
-    }
-
-    fn is_torn(&self, placed: &Placed) -> bool {
-        let (left, right) = (placed.x - self.left, placed.x + placed.width - self.left);
-        self.axis.tears().any(|(from, to)| from < right && to > left)
     }
 
     fn snowflake(&mut self, (x, y): Point, client: ClientId) {

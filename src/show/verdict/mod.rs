@@ -61,6 +61,12 @@ pub fn verdict(run: &Run) -> Verdict {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
             reason += &format!(" {}: {}.", what.trim_end_matches('.'), clauses(run, &other.causes));
+            if run.setup().params().is_pooled()
+                && run.trace.outcome.missed > 0
+                && Some(other) == findings.last()
+            {
+                reason.extend(progress::stranded(run));
+            }
         } else if other.harm != Harm::LateWrite {
             reason += &format!(" {}", self::title(run, other));
         }

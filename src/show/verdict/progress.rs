@@ -142,10 +142,11 @@ pub fn led(run: &Run) -> (String, String) {
         }
         _ if !run.idle.is_empty() => format!("{} stood still, and then went on.", first.id),
         Some(outage) => format!(
-            "{} was down for {}, and {} went on.",
+            "{} was down for {}, and {} went on{}.",
             service_name(run.setup().params().service),
             seconds(outage.span.length()),
-            first.id
+            first.id,
+            if first.lease_over.is_some() { ", even after its own lease was over" } else { "" }
         ),
         None => format!("Only {} led.", first.id),
     };

@@ -163,7 +163,14 @@ impl Client {
     }
 
     fn release_after_hold(&mut self, context: &mut Context) {
-        let until = self.hold.map_or(context.now, |hold| hold.since + context.setup.params().hold);
+        let params = context.setup.params();
+        // A service that keeps the hold itself never keeps it beyond the lease.
+        let length = if params.service_keeps_hold() && !self.job.renew {
+            params.hold.min(params.lease)
+        } else {
+            params.hold
+        };
+        let until = self.hold.map_or(context.now, |hold| hold.since + length);
         if until <= context.now {
             return self.release(context);
         }

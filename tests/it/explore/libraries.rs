@@ -143,3 +143,14 @@ fn the_shortest_lease_is_never_longer_than_one_that_fits() {
     let link = "service=kubernetes&workload=leader&scenario=outage&lease=70&pause=30&deadline=45";
     assert_eq!(report(&query(link)).lease.length, Ok(seconds(70)));
 }
+
+#[test]
+fn limits_that_would_take_millions_of_renewals_are_not_known() {
+    for link in [
+        "service=kubernetes&lease=48h&interval=0.1&workload=leader",
+        "workload=leader&lease=48h&deadline=48h&scenario=outage&pause=48h",
+        "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
+    ] {
+        assert_eq!(report(&query(link)).summary().0, "The limits are not known.");
+    }
+}

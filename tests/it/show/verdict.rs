@@ -334,6 +334,14 @@ fn a_forced_unlock_after_a_crash_is_not_told_as_two_holders() {
 #[test]
 fn words_about_the_locks_in_production_name_what_they_rest_on() {
     for (link, words) in [
+        (
+            "service=consul&workload=leader&scenario=outage&lease=15&pause=200",
+            "even after its own lease",
+        ),
+        (
+            "service=postgres&workload=cron&scenario=late&pool=transaction",
+            "stays until the pool closes",
+        ),
         ("service=shedlock&scenario=failover", "replicate synchronously"),
         ("service=consul&workload=cron&scenario=crash&lease=60", "The lock-delay added 15 s."),
         ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
