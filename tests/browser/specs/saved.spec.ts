@@ -39,8 +39,8 @@ test("one file asks, plays and can be changed from a disk, without any request",
 
 test("one file plays in a sandbox, takes no code from the page, and shows its own run without scripts", async ({ page }, testInfo) => {
   await openShare(page, "storage=fencing&pause=9");
-  await save(page, "Figure as one file");
-  const frame = (sandbox: string) => `<iframe src="lock-etcd-pause-fencing.html" sandbox="${sandbox}" width="600" height="500"></iframe>`;
+  const name = (await save(page, "Figure as one file")).split("/").at(-1);
+  const frame = (sandbox: string) => `<iframe src="${name}" sandbox="${sandbox}" width="600" height="500"></iframe>`;
   const forge = `setInterval(() => frames[0].postMessage({ type: "lock-simulator:pack", name: "program", pack: {} }, "*"))`;
   writeFileSync(testInfo.outputPath("index.html"), `${frame("allow-scripts")}${frame("")}<script>${forge}</script>`);
   await page.goto(await serveFolder(page, testInfo.outputDir));
