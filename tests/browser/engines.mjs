@@ -130,11 +130,13 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await open("?service=redlock&scenario=clock-jump");
       await says(".log", "The clock of redis 3 jumps ahead by 6 s.");
       const step = await page.findElement(By.xpath("//ol//button[contains(., 'The storage saves A')]"));
-      await step.click();
+      // WebDriver's own scrolling does not know of the picture that stays at the top.
+      await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
+      await page.actions().move({ origin: step }).click().perform();
       await says(".log [aria-current=step]", "The storage saves A");
       assert.ok(await page.executeScript(() => document.querySelector(".stage").getBoundingClientRect().bottom > 300));
-      await page.executeScript(() => scrollTo(0, 0));
-      // WebDriver's own click would scroll the button to the middle of the window, behind the picture.
+      await page.actions().sendKeys(Key.HOME).perform();
+      await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
       await page.actions().move({ origin: await find(".skip") }).click().perform();
       await says(".cap", "A’s data is lost.");
     });
