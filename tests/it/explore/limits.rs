@@ -1,12 +1,12 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
-use lock_simulator::explore::limits::{Loss, NoLimit, Report};
+use lock_simulator::explore::limits::{Limit, Loss, NoLimit, Report};
 use lock_simulator::explore::search::{Bounds, Search, Violation};
 use lock_simulator::link::Query;
 use lock_simulator::link::library::refusal;
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params, Setup,
-    Skip, Start, Starts, Time, Trace, Unlock, Workload,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params,
+    ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload,
 };
 use proptest::prelude::any;
 
@@ -63,12 +63,12 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
 }
 
 /// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
-fn with_fault(setup: &Setup, kind: FaultKind) -> impl Iterator<Item = (Time, Trace)> {
+fn with_fault(setup: &Setup, kind: FaultKind, runs: usize) -> impl Iterator<Item = (Time, Trace)> {
     let lock = Params { clients: 2, ..setup.as_custom() };
     let message = lock.latency + lock.jitter;
     let term = if lock.workload == Workload::Leader { lock.finite_lease() } else { Duration::ZERO };
     let busy = setup.job(A).work + term + message * 6;
-    sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(25).map(
+    sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
         move |(seed, offset, into)| {
             let at = Time::from_micros(into + 1) + millis(offset);
             let starts =
@@ -77,6 +77,39 @@ fn with_fault(setup: &Setup, kind: FaultKind) -> impl Iterator<Item = (Time, Tra
             (at, run(Params { seed, starts, faults, ..lock }))
         },
     )
+}
+
+/// The length of a fault that tests a limit, if the limit promises anything.
+pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
+    match limit.length {
+        Ok(length) => Some(length),
+        Err(NoLimit::Unbounded) => Some(seconds(100)),
+        Err(NoLimit::Impossible | NoLimit::Unknown) => None,
+    }
+}
+
+fn assert_survives_freeze(setup: &Setup, length: Duration, runs: usize) {
+    for (_, trace) in with_fault(setup, FaultKind::Pause { client: A, length }, runs) {
+        assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+    }
+}
+
+fn assert_survives_outage(setup: &Setup, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(setup, FaultKind::Outage { length }, runs) {
+        let own = |is: fn(EventKind) -> bool| {
+            trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
+        };
+        let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
+            .is_some_and(|got| trace.events[got].at < at);
+        trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
+        assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.setup));
+    }
+}
+
+fn assert_takes_over(setup: &Setup, longest: Duration, runs: usize) {
+    for (at, trace) in with_fault(setup, FaultKind::Crash { client: A }, runs) {
+        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
+    }
 }
 
 #[test]
@@ -128,9 +161,7 @@ fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
             .chain(advised)
             .flat_map(|(setup, length)| [(setup, length), (setup, length * 9 / 10)])
         {
-            for (_, trace) in with_fault(&setup, FaultKind::Pause { client: A, length }) {
-                assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
-            }
+            assert_survives_freeze(&setup, length, 25);
         }
     }
 }
@@ -140,9 +171,7 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
     for setup in locks() {
         let limits = Report::of(&setup).own;
         let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
-        for (at, trace) in with_fault(&setup, FaultKind::Crash { client: A }) {
-            assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
-        }
+        assert_takes_over(&setup, longest, 25);
     }
 }
 
@@ -157,8 +186,10 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
             _ if !setup.params().has_lease() => assert!(lease.length.is_err(), "{link}"),
             // The advice also has to make the library start.
             _ if refusal(setup.params()).is_some() => {}
-            // With another deadline or minimum hold, the two leases cannot be compared.
-            _ if advice.is_some_and(|it| it.deadline.or(it.hold).is_some()) => {}
+            // The lease also has to cover the minimum hold.
+            true if advice.is_some_and(|it| it.hold.is_some_and(|hold| hold > own.lease)) => {}
+            // The reader's deadline was too short, and not the lease.
+            false if advice.is_some_and(|it| it.deadline.is_some()) => {}
             true => {
                 assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
             }
@@ -190,7 +221,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
         let bounds = Bounds::usual(Violation::worst(setup.params().workload));
-        assert_eq!(Search::new(&setup, bounds).with_budget(1_000_000).finish().query(), None);
+        assert_eq!(Search::new(&setup, bounds).finish().query(), None);
     }
 }
 
@@ -201,10 +232,7 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-    // An early unlock loses data while the holder keeps its lock to the end.
-    let random = search_bases()
-        .filter(|it| it.faults().is_empty() && it.params().unlock == Unlock::Confirmed)
-        .take(150);
+    let random = search_bases().filter(|it| it.faults().is_empty()).take(150);
     for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
         if let Some(found) = Search::new(&setup, bounds).finish().counterexample {
@@ -240,19 +268,8 @@ fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
 #[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
     for setup in locks() {
-        let length = match Report::of(&setup).own.outage.length {
-            Ok(length) => length,
-            Err(NoLimit::Unbounded) => seconds(100),
-            Err(NoLimit::Impossible | NoLimit::Unknown) => continue,
-        };
-        for (at, mut trace) in with_fault(&setup, FaultKind::Outage { length }) {
-            let own = |is: fn(EventKind) -> bool| {
-                trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
-            };
-            let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
-                .is_some_and(|got| trace.events[got].at < at);
-            trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
-            assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.setup));
+        if let Some(length) = tried_length(Report::of(&setup).own.outage) {
+            assert_survives_outage(&setup, length, 25);
         }
     }
 }
@@ -266,4 +283,18 @@ fn a_leader_survives_a_longer_outage_at_the_price_of_a_slower_takeover() {
 #[test]
 fn a_lock_without_expiry_survives_any_freeze_and_no_crash() {
     assert_eq!(answers("service=redis&lease=none")[..3], ["any", "any", "endless"]);
+}
+
+#[test]
+fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
+    for service in ServiceKind::WORDS {
+        for workload in ["update", "cron"] {
+            let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
+            let setup = linked(&lock).setup;
+            let limits = Report::of(&setup).own;
+            assert_survives_freeze(&setup, tried_length(limits.freeze).expect(&lock), 1_000);
+            assert_survives_outage(&setup, tried_length(limits.outage).expect(&lock), 1_000);
+            assert_takes_over(&setup, limits.takeover.length.expect(&lock), 1_000);
+        }
+    }
 }

@@ -45,11 +45,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         };
         let setup =
             Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
-        // Consul's shortest takeover has several times the steps, so it gets the main question only.
-        let is_asked = |bad: &Violation| {
-            params.service != ServiceKind::Consul || *bad == Violation::LostUpdate
-        };
-        for bad in Violation::ALL.iter().copied().filter(is_asked) {
+        for bad in Violation::ALL.iter().copied() {
             assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }

@@ -1,13 +1,13 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
-use lock_simulator::explore::limits::{Limit, NoLimit, Report};
+use lock_simulator::explore::limits::Report;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{
     Duration, EventKind, Fault, FaultKind, Params, ServiceKind, Start, Time, Trace,
 };
 use proptest::prelude::any;
 
-use super::limits::costs_the_lock;
+use super::limits::{costs_the_lock, tried_length};
 use crate::support::{A, B, acquired, at, link, linked, millis, run, sample, seconds};
 
 /// How far a real time may lie outside the model's range. It was fixed before the comparison.
@@ -32,12 +32,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     let services = ServiceKind::WORDS.iter().map(|word| format!("service={word}&retry=2000"));
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
         let limits = Report::of(&Query::from(lock).setup()).own;
-        let length = |limit: Limit| {
-            limit.length.unwrap_or_else(|why| {
-                assert_eq!(why, NoLimit::Unbounded);
-                seconds(100)
-            })
-        };
+        let length = |limit| tried_length(limit).expect("there is a limit");
         for kind in [
             FaultKind::Pause { client: A, length: length(limits.freeze) },
             FaultKind::Outage { length: length(limits.outage) },
