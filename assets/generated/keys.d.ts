@@ -80,7 +80,7 @@ export interface Keys {
   extend?: "safe" | "naive" | "blind";
   /** Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5. */
   recheck?: boolean | "on" | "off";
-  /** How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. */
+  /** How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. `storage=transaction` assumes no lag. */
   lag?: string | number;
   /** Whether wrong clocks are set at once or little by little. */
   clock?: "step" | "slew";

@@ -90,12 +90,12 @@ pub fn stage() -> Option<Element> {
     document().query_selector(".stage").ok().flatten()
 }
 
-/// Scrolls to the picture, if it is out of sight.
-pub fn show_stage() {
-    if let Some(stage) = stage() {
+/// Scrolls to an element, if it is out of sight.
+pub fn reveal(selector: &str) {
+    if let Ok(Some(element)) = document().query_selector(selector) {
         let options = web_sys::ScrollIntoViewOptions::new();
         options.set_block(web_sys::ScrollLogicalPosition::Nearest);
-        stage.scroll_into_view_with_scroll_into_view_options(&options);
+        element.scroll_into_view_with_scroll_into_view_options(&options);
     }
 }
 
@@ -109,7 +109,7 @@ pub fn focus(selector: &str) {
 /// Takes the reader to the run at the top of the page, focus and all.
 pub fn go_to_run() {
     focus("#simulator .play");
-    show_stage();
+    reveal(".stage");
 }
 
 /// The question that is open in the page before the program takes it over.

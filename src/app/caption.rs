@@ -143,8 +143,15 @@ pub fn PlayButton(page: Page) -> impl IntoView {
             ("Play the story", PLAY)
         }
     };
+    let press = move |_| {
+        page.play_or_pause();
+        // A low window has no room for both the picture and this button. A figure leaves its host alone.
+        if page.place == Place::Page && page.player.now.get_untracked().is_playing {
+            browser::reveal(".stage");
+        }
+    };
     view! {
-        <button class="play" data-id="play" aria-label=move || state().0 on:click=move |_| page.play_or_pause()>
+        <button class="play" data-id="play" aria-label=move || state().0 on:click=press>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d=move || state().1></path></svg>
         </button>
     }

@@ -15,7 +15,9 @@ pub fn Choose(page: Page) -> impl IntoView {
     let usual = System::default();
     let service = Memo::new(move |_| page.query.with(|query| query.params.service));
     let above = Have::of(service.get_untracked()).unwrap_or(usual.have);
-    let system = RwSignal::new(System { have: above, ..usual });
+    let target = Memo::new(move |_| Target::of(page.query.read().params.workload));
+    let system = RwSignal::new(System { have: above, target: target.get_untracked(), ..usual });
+    Effect::watch(move || target.get(), move |&target, _, _| system.write().target = target, false);
     let lease = Memo::new(move |_| timeout(system.get().have, &page.query.read().params));
     let advice = Memo::new(move |_| choose(system.get(), lease.get()));
     Effect::watch(
@@ -67,6 +69,7 @@ pub fn Choose(page: Page) -> impl IntoView {
         <div class:halves=move || !has_no_lock()>
             <Show when=move || !has_no_lock()><figure class="live"><Live run /></figure></Show>
             <div>
+                {move || advice.read().warning(&page.query.read().params).map(|it| view! { <p class="notice">{it}</p> })}
                 <div class="snippet" hidden=move || advice.read().code.is_empty()>
                     <pre class="code" tabindex="0">{move || highlighted(&advice.read().code)}</pre>
                     <button class="txt line" data-id="copy" on:click=move |_| copy(advice.get_untracked().code, says)>"Copy"</button>

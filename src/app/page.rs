@@ -322,6 +322,7 @@ impl Page {
         }
         // What a storage checks may need something that another service does not have.
         if query.params.service != before.params.service
+            && query.params.storage == before.params.storage
             && let Some(why) = why_unavailable(before.settled().params.storage, &query.params)
         {
             self.notices.set(vec![format!("{why} So the storage checks nothing now.")]);

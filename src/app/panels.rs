@@ -56,7 +56,7 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
         let step = pressed.and_then(|it| it.closest("button").ok().flatten());
         if let Some(at) = step.and_then(|it| it.get_attribute("value")?.parse().ok()) {
             page.go_to(Time::from_micros(at));
-            browser::show_stage();
+            browser::reveal(".stage");
         }
     };
     let (steps, tools) = (page.offers("steps"), page.offers("tools"));
@@ -142,6 +142,8 @@ fn Teach(page: Page) -> impl IntoView {
     let guess = move |_| {
         page.guess_first();
         browser::go_to_run();
+        // In a low window, the question matters more than the top of the picture.
+        request_animation_frame(|| browser::reveal("#simulator .strip"));
     };
     view! {
         <button class="txt" data-id="guess" on:click=guess>"Guess first"</button>
@@ -195,6 +197,8 @@ fn Playing(page: Page) -> impl IntoView {
         player.speed.set(chosen.map_or(1.0, |(times, _)| *times));
     };
     let length = move || page.scene.get().story.length;
+    let seek =
+        move |to: f64| if to < length() - 1.0 { player.go(to) } else { player.show_whole_run() };
     let after = move || player.now.get().after.unwrap_or_else(length).to_string();
     view! {
         <div class="playing-controls">
@@ -213,7 +217,7 @@ fn Playing(page: Page) -> impl IntoView {
                 Some(moment) => show::phrases::seconds(moment.now.since(Time::ZERO)),
                 None => "the end".into(),
             }
-            on:input:target=move |event| player.go(event.target().value_as_number().min(length() - 1.0))
+            on:input:target=move |event| seek(event.target().value_as_number())
         />
         <label>
             "Speed "

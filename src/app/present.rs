@@ -11,6 +11,7 @@ pub fn enter(page: Page) {
     page.panel.set(None);
     page.set_view(|view| view.present = true);
     page.player.go(0.0);
+    window().scroll_to_with_x_and_y(0.0, 0.0);
     // Where the browser refuses, the slides fill the window.
     if let Some(root) = document().document_element().filter(|_| document().fullscreen_enabled()) {
         let _ = root.request_fullscreen();
@@ -20,6 +21,7 @@ pub fn enter(page: Page) {
 /// Returns to the page.
 pub fn leave(page: Page) {
     page.set_view(|view| view.present = false);
+    request_animation_frame(|| browser::focus("[data-id=present]"));
     if document().fullscreen_element().is_some() {
         document().exit_fullscreen();
     }

@@ -55,12 +55,18 @@ fn Whole(page: Page) -> impl IntoView {
         params.fence_reads && (schema::MARK.matters)(&params)
     };
     let workload = Memo::new(move |_| page.query.get().params.workload);
+    // A line can break after a list, so the full stop has to be tied to it.
+    let ends_with_scenario = move || {
+        let params = page.query.get().params;
+        !has_length() && !params.has_lease() && besides_work(&params).is_empty()
+    };
     // Some services round it.
     let granted = move || {
         let setup = page.query.get().setup();
         let (params, granted) = (setup.params(), setup.granted_lease());
         let receiver = receiver_name(params);
         match !params.has_lease() || granted == page.query.get().params.lease {
+            true if ends_with_scenario() => format!(" The {receiver} "),
             true => format!(". The {receiver} "),
             false => {
                 let service = service_name(params.service);
@@ -74,7 +80,7 @@ fn Whole(page: Page) -> impl IntoView {
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "
             {move || workload_words(page, workload.get())}
-            <Scenarios page />
+            <span class="w"><Scenarios page />{move || ends_with_scenario().then_some(".")}</span>
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>

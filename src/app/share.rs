@@ -134,7 +134,7 @@ fn OpenSaved(page: Page, says: RwSignal<String>) -> impl IntoView {
                 if !at.is_zero() {
                     page.go_to(Time::ZERO + at);
                 }
-                browser::show_stage();
+                browser::reveal(".stage");
                 "The saved run is shown.".into()
             }
             Err(wrong) => wrong,

@@ -219,7 +219,7 @@ fn limits(query: &Query, format: Format) -> String {
                 }
             }
             text.extend(report.offer().map(|offer| format!("\n{}.\n", offer.says())));
-            text.extend(report.code().map(|code| format!("\n{code}\n")));
+            text.extend(report.code().map(|code| format!("\n{}\n{code}\n", report.code_caption())));
             plain(&format!("{text}\n{ASSUMPTIONS}"))
         }
         Format::Json => {

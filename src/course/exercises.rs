@@ -133,7 +133,7 @@ pub static EXERCISES: &[Exercise] = &[
             "Try what worked with Redis. What does etcd’s new leader know?",
             "A majority stores each grant on disk, and leases use a clock that cannot jump. Not every task has a solution.",
         ],
-        lesson: "Consensus keeps the lock through a failover. A client can still work on after its lease, so the storage must still check.",
+        lesson: "A majority of etcd’s servers stores each grant, and its leases ignore clock jumps. A client can still work on after its lease, so the storage must still check.",
     },
     Exercise {
         title: "A counter as the token",
@@ -153,7 +153,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Send it twice",
-        task: "A job sends one e-mail a minute. Its client keeps the lock for at least 10\u{a0}s. With one freeze, get an e-mail sent twice.",
+        task: "Once a minute, A and B both try the lock. The winner sends that minute’s e-mail, and keeps the lock for at least 10\u{a0}s. With one freeze, make both send the same e-mail.",
         start: "service=redis&workload=cron&lease=30&hold=10&scenario=custom&faults=pause:A:work~0.25:8",
         keys: &[],
         goal: Break(bounds(Duplicate, 1, &[Pause])),
@@ -161,11 +161,11 @@ pub static EXERCISES: &[Exercise] = &[
             "B tries only once, at 0.25\u{a0}s. What if it tried later?",
             "Freeze B at 0\u{a0}s, until A has released the lock.",
         ],
-        lesson: "A lock does not remember that a job is done. An idempotency key at the receiver does.",
+        lesson: "A lock does not remember that a job is done. The receiver can, if each job has its own id: an idempotency key.",
     },
     Exercise {
         title: "Stop everybody",
-        task: "The lock has a lease of 5\u{a0}s, and a watchdog renews it. With one fault, make a client wait for ever.",
+        task: "The lock has a lease of 5\u{a0}s, and a background thread renews it: the watchdog. With one fault, make a client wait for ever.",
         start: "service=redis&renew=on&scenario=custom&faults=crash:A:work~0.25",
         keys: &[],
         goal: Break(bounds(Stuck, 1, &[Pause, Crash, Hang, Stop])),
@@ -177,7 +177,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Unseat a healthy leader",
-        task: "A leads, and renews every 10\u{a0}s. It gives up if a renewal fails for 4\u{a0}s. Make it give up, with one outage of etcd.",
+        task: "A is the leader: it keeps the lock, and renews it every 10\u{a0}s. It gives up if a renewal fails for 4\u{a0}s. Make it give up, with one outage of etcd.",
         start: "workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:6",
         keys: &[],
         goal: Break(bounds(Stepdown, 1, &[Outage])),

@@ -152,8 +152,9 @@ fn of_lease(setup: &Setup) -> Grade {
     let holds =
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
     let grade = if !report.own.survives(report.freeze) {
+        let [longest, ..] = report.rows(&report.own).map(|row| row.answer);
         let reason = format!(
-            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. Its next renewal comes too late."
+            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. Its next renewal comes too late. The limit is {longest}."
         );
         Grade::new(false, "This run beats your lease.", reason)
     } else if report.fitting.is_some_and(|shortest| shortest.lease < report.own.lease) {

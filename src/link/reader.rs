@@ -1,7 +1,7 @@
 //! Reads a link key by key and collects its mistakes.
 
 use super::{Controls, KEYS, Key, Kind, Notice, Query, Value, faults};
-use crate::sim::Scenario;
+use crate::sim::{Conflict, Scenario};
 
 /// A query that is being read.
 pub struct Reader {
@@ -78,8 +78,14 @@ impl Reader {
                 .iter()
                 .find(|key| key.name == conflict.word() && self.given.contains(&key.name))
             {
-                let [value, used] =
-                    [&self.query, &resolved].map(|it| key.kind.print((key.get)(it)));
+                let value = key.kind.print((key.get)(&self.query));
+                // A library's other defaults fit only its own lease.
+                if conflict == Conflict::Lease
+                    && let Some(usual) = self.base.params.lease.finite()
+                {
+                    (self.query.params.lease, resolved.params.lease) = (usual, usual);
+                }
+                let used = key.kind.print((key.get)(&resolved));
                 self.notices.push(Notice::Senseless { conflict, value, used });
             }
         }

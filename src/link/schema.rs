@@ -203,8 +203,8 @@ keys! {
     RECHECK "recheck": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag": Kind::Millis(limits::LAG),
-        "How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet.",
-        |params| params.has_option(ServiceOption::Lag) && has_failover(params),
+        "How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. `storage=transaction` assumes no lag.",
+        |params| params.has_option(ServiceOption::Lag) && has_failover(params) && params.storage != Policy::Transaction,
         params.lag, Value::Length, Value::length;
     CLOCK "clock": Kind::Choice(ClockSetting::WORDS), "Whether wrong clocks are set at once or little by little.",
         sets_clocks, params.clock, word(ClockSetting::word), from_word(ClockSetting::from_word);

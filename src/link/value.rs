@@ -299,18 +299,29 @@ pub(super) fn parse_switch(text: &str) -> Option<bool> {
     }
 }
 
-/// Reads a length of time: `90`, `500ms`, `90s`, `5m`, `2h`. The page's own `5 min` is read too.
+/// Reads a length of time: `90`, `500ms`, `5m`, `1h30m`, `1d`. The page's own `20 min 1 s` is read too.
 pub fn parse_seconds(text: &str) -> Option<Duration> {
-    let number = text.trim_end_matches(|last: char| last.is_ascii_alphabetic());
-    let (number, unit, factor) = match &text[number.len()..] {
-        "" => (number, MICROS_PER_SECOND, 1),
-        "ms" => (number.trim_end(), MICROS_PER_MILLI, 1),
-        "s" => (number.trim_end(), MICROS_PER_SECOND, 1),
-        "m" | "min" => (number.trim_end(), MICROS_PER_SECOND, 60),
-        "h" => (number.trim_end(), MICROS_PER_SECOND, 3_600),
+    parse_decimal(text, MICROS_PER_SECOND)
+        .or_else(|| parse_units(text, u64::MAX))
+        .map(Duration::from_micros)
+}
+
+/// Reads numbers with ever smaller units, all below `above`. Both that and the sum are microseconds.
+fn parse_units(text: &str, above: u64) -> Option<u64> {
+    let is_letter = |it: char| it.is_ascii_alphabetic();
+    let (number, rest) = text.split_at(text.find(is_letter)?);
+    let (name, rest) = rest.split_at(rest.find(|it| !is_letter(it)).unwrap_or(rest.len()));
+    let (unit, factor) = match name {
+        "ms" => (MICROS_PER_MILLI, 1),
+        "s" => (MICROS_PER_SECOND, 1),
+        "m" | "min" => (MICROS_PER_SECOND, 60),
+        "h" => (MICROS_PER_SECOND, 3_600),
+        "d" => (MICROS_PER_SECOND, 86_400),
         _ => return None,
     };
-    parse_decimal(number, unit)?.checked_mul(factor).map(Duration::from_micros)
+    let size = Some(unit * factor).filter(|size| *size < above)?;
+    let smaller = if rest.is_empty() { 0 } else { parse_units(rest.trim_start(), size)? };
+    parse_decimal(number.trim_end(), unit)?.checked_mul(factor)?.checked_add(smaller)
 }
 
 /// Writes a length in seconds. Whole minutes and hours above five minutes get their unit.
@@ -344,6 +355,16 @@ fn parse_decimal(text: &str, unit: u64) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_length_can_have_several_units_from_large_to_small() {
+        for (text, seconds) in [("1d", 86_400), ("1h30m", 5_400), ("20\u{a0}min 1\u{a0}s", 1_201)] {
+            assert_eq!(parse_seconds(text), Some(Duration::from_secs(seconds)), "{text}");
+        }
+        for nonsense in ["h", "1h30", "1s1h", "1s1s", "1w", "1e3s", "999999999999d"] {
+            assert_eq!(parse_seconds(nonsense), None, "{nonsense}");
+        }
+    }
 
     #[test]
     fn decimals_are_read_exactly_and_nonsense_is_not() {

@@ -23,7 +23,7 @@ pub const STOPS: [Stop; 9] = [
     stop("storage=fencing&pause=5.2", "A is told “saved”, and its line still gets lost."),
     stop(
         "storage=fencing&mark=on&pause=5.2",
-        "B shows its token first. Now A knows that it has not saved.",
+        "This time A is told “refused”, so it can add its line again.",
     ),
     stop("service=redlock", "More servers do not help against a freeze. Redlock has no tokens."),
     stop(
@@ -36,7 +36,7 @@ pub const STOPS: [Stop; 9] = [
     ),
     stop(
         "service=redlock&scenario=clock-jump&storage=conditional",
-        "Versions protect the data even when the lock fails.",
+        "Versions protect the data. The lock only makes retries rare.",
     ),
 ];
 

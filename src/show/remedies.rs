@@ -49,7 +49,11 @@ pub fn of_client(run: &Run) -> Option<Next> {
             let setup = Query::from(it).setup();
             (how, *setup.params(), Outcome::of(setup))
         });
-    let helpful = tried.filter(|(.., after)| is_better(after, before));
+    // With a longer period fewer jobs are missed, though the gap between two of them can grow.
+    let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
+    let helpful = tried.filter(|(_, it, after)| {
+        is_better(after, before) && (before.is_stuck() || gap(it, after) <= gap(&params, before))
+    });
     let (how, remedy, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
     Some(Next { says: says.into(), how, action: Action::Remedy(remedy) })
 }
@@ -57,10 +61,8 @@ pub fn of_client(run: &Run) -> Option<Next> {
 /// No lock brings back the job of a client that has died, so one missed job may be left.
 fn is_better(after: &Outcome, before: &Outcome) -> bool {
     let is_quicker = after.class() == OutcomeClass::Safe && after.idle < before.idle;
-    let is_no_worse = before.is_stuck() || after.missed <= before.missed;
     after.ending == Ending::Complete
         && after.class() >= OutcomeClass::Interrupted
-        && is_no_worse
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
@@ -103,11 +105,26 @@ fn with_lease(params: Params, lease: Duration) -> Candidate {
 fn against_duplicates(run: &Run) -> Vec<Candidate> {
     let (setup, params) = (run.setup(), *run.setup().params());
     let hold = (setup.last_start().since(setup.first_start()) + ROUND).round_up(ROUND);
+    let mut held =
+        (format!("keep the lock for at least {}", seconds(hold)), Params { hold, ..params });
+    if setup.granted_lease() < hold && !params.has_renewals() {
+        held.0 += ", with a lease as long";
+        held.1.lease = hold;
+    }
     vec![
-        (format!("keep the lock for at least {}", seconds(hold)), Params { hold, ..params }),
+        held,
         with_lease(params, (longest_work(run) * 2).round_up(ROUND).max(params.lease)),
         ("use an idempotency key".into(), Params { storage: Policy::Idempotent, ..params }),
     ]
+}
+
+/// A lease that reaches into the next period costs that job too, so its margin gives way.
+fn within_period(run: &Run, lease: Duration) -> Duration {
+    let (work, every) = (longest_work(run), run.setup().params().every);
+    match !run.jobs.is_empty() && work < every && every <= lease {
+        true => ((work + every) / 2).round_up(Duration::from_secs(1)),
+        false => lease,
+    }
 }
 
 fn against_standstill(run: &Run) -> Vec<Candidate> {
@@ -115,7 +132,7 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
     let every = (lease + params.hold).max(params.every);
     let mut candidates = vec![
-        with_lease(params, lease),
+        with_lease(params, within_period(run, lease)),
         (
             "do not renew, so that the lease limits the work".into(),
             Params { renew: Renewal::Off, ..params },

@@ -59,7 +59,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The leader could not renew its Lease within RenewDeadline, so it stopped on purpose. The default is 10 s. A restart of the control plane can take longer.",
         run: "library=client-go&scenario=outage&pause=60",
         fixes: &[(
-            "Raise RenewDeadline above your longest outage, and LeaseDuration with it: 70 s and 75 s for one minute. The price: after a crash, nobody leads for longer than that lease.",
+            "Raise RenewDeadline above your longest outage, and LeaseDuration with it: 70 s and 75 s cover one minute, with a margin. The price: after a crash, the takeover can take more than 75 s.",
             "library=client-go&scenario=outage&lease=75&pause=60&deadline=70",
         )],
         incidents: &[],

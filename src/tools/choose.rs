@@ -2,140 +2,14 @@
 //! that make the storage check.
 
 mod highlight;
+mod system;
 
 pub use highlight::{Syntax, highlight};
+pub use system::{Harm, Have, System, Target};
 
 use crate::link::{Ask, Query};
 use crate::show::phrases::seconds;
-use crate::sim::choice::choices;
 use crate::sim::{ClientId, Duration, Params, Policy, Scenario, ServiceKind, Workload, limits};
-
-choices! {
-    /// What happens if two clients work at once.
-    Harm {
-        /// Data or payments go wrong.
-        Data = "data",
-        /// Harmless work is repeated.
-        Time = "time",
-    }
-}
-
-choices! {
-    /// What somebody runs already.
-    Have {
-        /// etcd.
-        Etcd = "etcd",
-        /// ZooKeeper.
-        ZooKeeper = "zookeeper",
-        /// Redis.
-        Redis = "redis",
-        /// PostgreSQL.
-        Postgres = "postgres",
-        /// Kubernetes.
-        Kubernetes = "kubernetes",
-        /// Consul.
-        Consul = "consul",
-        /// None of them.
-        None = "none",
-    }
-}
-
-choices! {
-    /// Where the data is.
-    Target {
-        /// An SQL database.
-        Sql = "sql",
-        /// DynamoDB.
-        Dynamo = "dynamo",
-        /// S3, or anything that speaks like it.
-        S3 = "s3",
-        /// etcd itself.
-        Etcd = "etcd",
-        /// Something that cannot refuse a write.
-        Other = "other",
-    }
-}
-
-impl Harm {
-    /// What happens, at the end of a sentence.
-    pub fn says(self) -> &'static str {
-        match self {
-            Harm::Data => "data or payments go wrong",
-            Harm::Time => "harmless work is repeated",
-        }
-    }
-}
-
-impl Have {
-    /// Its name.
-    pub fn says(self) -> &'static str {
-        match self {
-            Have::Etcd => "etcd",
-            Have::ZooKeeper => "ZooKeeper",
-            Have::Redis => "Redis",
-            Have::Postgres => "PostgreSQL",
-            Have::Kubernetes => "Kubernetes",
-            Have::Consul => "Consul",
-            Have::None => "no lock service yet",
-        }
-    }
-
-    /// What somebody runs who looks at this lock service, if that can be chosen.
-    pub fn of(service: ServiceKind) -> Option<Have> {
-        match service {
-            ServiceKind::Etcd => Some(Have::Etcd),
-            ServiceKind::ZooKeeper => Some(Have::ZooKeeper),
-            ServiceKind::Redis | ServiceKind::Redlock => Some(Have::Redis),
-            ServiceKind::Postgres | ServiceKind::ShedLock => Some(Have::Postgres),
-            ServiceKind::Kubernetes => Some(Have::Kubernetes),
-            ServiceKind::Consul => Some(Have::Consul),
-            ServiceKind::Chubby => None,
-        }
-    }
-
-    /// The lock service that a run shows for it.
-    fn service(self) -> Option<ServiceKind> {
-        match self {
-            Have::Etcd => Some(ServiceKind::Etcd),
-            Have::ZooKeeper => Some(ServiceKind::ZooKeeper),
-            Have::Redis => Some(ServiceKind::Redis),
-            Have::Postgres => Some(ServiceKind::Postgres),
-            Have::Kubernetes => Some(ServiceKind::Kubernetes),
-            Have::Consul => Some(ServiceKind::Consul),
-            Have::None => None,
-        }
-    }
-}
-
-impl Target {
-    /// Its name.
-    pub fn says(self) -> &'static str {
-        match self {
-            Target::Sql => "an SQL database",
-            Target::Dynamo => "DynamoDB",
-            Target::S3 => "S3",
-            Target::Etcd => "etcd",
-            Target::Other => "something that cannot check",
-        }
-    }
-}
-
-/// What somebody says about their system.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct System {
-    /// What happens if two clients work at once.
-    pub harm: Harm,
-    /// What runs already.
-    pub have: Have,
-    /// Where the data is.
-    pub target: Target,
-}
-
-impl Default for System {
-    fn default() -> System {
-        System { harm: Harm::Data, have: Have::Etcd, target: Target::Sql }
-    }
-}
 
 /// What we recommend for a system.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -153,6 +27,18 @@ pub struct Advice {
 }
 
 impl Advice {
+    /// A warning, if the code does not renew its lease and the reader's work outlasts that.
+    pub fn warning(&self, reader: &Params) -> Option<String> {
+        let work = if reader.is_pause_work() { reader.pause } else { reader.work };
+        let run =
+            self.run.filter(|run| run.has_lease() && !run.has_renewals() && run.lease <= work)?;
+        Some(format!(
+            "Raise the lease before you use this code. It does not renew its {}, and your work takes {}.",
+            seconds(run.lease),
+            seconds(work)
+        ))
+    }
+
     /// The link that asks how long the lease of this lock should be, with the reader's own numbers.
     pub fn lease_question(&self, reader: &Params) -> Option<Query> {
         let Params { lease, work, pause, .. } = *reader;

@@ -59,7 +59,7 @@ pub fn Limits(page: Page) -> impl IntoView {
                 <span class="small">"Press an answer to watch the run at that limit."</span>
                 <UseLease page report />
             </p>
-            {move || report.read().code().map(|code| view! { <Settings code /> })}
+            {move || report.read().code().map(|code| view! { <Settings code caption=report.read().code_caption() /> })}
             <p class="small">{ASSUMPTIONS}</p>
         </div>
     }
@@ -67,10 +67,10 @@ pub fn Limits(page: Page) -> impl IntoView {
 
 /// The settings that fit, to copy.
 #[component]
-fn Settings(code: String) -> impl IntoView {
+fn Settings(code: String, caption: &'static str) -> impl IntoView {
     let (says, copied) = (RwSignal::new(String::new()), code.clone());
     view! {
-        <p>"These settings fit what you entered. We added no safety margin."</p>
+        <p>{caption}</p>
         <div class="snippet">
             <pre class="code">{code}</pre>
             <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy the settings"</button>
@@ -89,6 +89,7 @@ fn Witness(run: Option<Params>, text: String, shown: RwSignal<Option<Query>>) ->
             event.prevent_default();
             event.stop_propagation();
             shown.set(run);
+            request_animation_frame(|| browser::reveal("#witness"));
         }
     };
     view! { <a href=run.map(|run| format!("?{}", run.print())) on:click=show>{text}</a> }
@@ -109,7 +110,8 @@ fn table(report: &Report, shown: RwSignal<Option<Query>>) -> impl IntoView + use
         .map_or("your lock".into(), |it| format!("your lease: {}", seconds(it)));
     let run = Some(report.lease.witness);
     let shortest = report.lease.length.ok().map(|lease| {
-        view! { <th scope="col">"shortest that fits: " <Witness run text=seconds(lease) shown /></th> }
+        let others = report.advice.and_then(LeaseOffer::besides_lease).map(|it| format!(", {it}"));
+        view! { <th scope="col">"shortest that fits: " <Witness run text=seconds(lease) shown />{others}</th> }
     });
     view! {
         <table>

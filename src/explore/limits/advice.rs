@@ -81,11 +81,14 @@ impl Demand {
         // lease is over: client-go's defaults leave two and a half intervals for that.
         let reserve = lock.interval.map_or(lease / 2, |interval| interval * 5 / 2).round_up(SECOND);
         let latest = lease.saturating_sub(reserve).max(SECOND);
+        // client-go's deadline also runs during a freeze, if that begins in a renewal.
+        let needed = self.length + (lock.latency + lock.jitter) * 2;
         let moves = |own| {
+            let must_move =
+                own <= needed || latest < own && lease < lock.lease || refusal(&lock).is_some();
             latest != own
                 && (self.disruption == Disruption::Outage
-                    || lock.is_timed_by_waiters()
-                        && (latest < own && lease < lock.lease || refusal(&lock).is_some()))
+                    || lock.is_timed_by_waiters() && must_move)
         };
         let deadline = lock.deadline.is_some_and(moves).then_some(latest);
         LeaseOffer { deadline, hold: self.hold, ..LeaseOffer::of(lease) }

@@ -15,8 +15,8 @@ pub use words::{ASSUMPTIONS, Row};
 use crate::link::Query;
 use crate::link::library::{Library, refusal};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Params, ReleaseMode,
-    Renewal, Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Params, Protocol,
+    ReleaseMode, Renewal, Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -117,6 +117,7 @@ impl Report {
         let has_reason = run.workload != Workload::Leader
             || self.outage.is_some()
             || is_refused
+            || !self.is_met_by(&self.own)
             || !self.freeze.is_zero() && advice.deadline.is_none();
         (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
     }
@@ -205,9 +206,15 @@ impl Report {
             library,
             lock,
             may_shorten: demand.disruption == Disruption::Freeze
+                && !has_grace(&lock)
                 && (library.is_none() || params.work != Params::default().work),
         }
     }
+}
+
+/// Whether the service keeps a lock for longer than it promises. That is no reason for a shorter lease.
+fn has_grace(lock: &Params) -> bool {
+    matches!(lock.profile().protocol, Protocol::Sessions(rules) if !rules.grace.is_zero())
 }
 
 fn longest_outage(lock: Params) -> Limit {

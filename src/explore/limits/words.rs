@@ -3,7 +3,7 @@
 use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report, covers};
 use crate::show::phrases::seconds;
 use crate::show::words::{exact, list, service_words, unbroken};
-use crate::sim::{Duration, Params, Workload};
+use crate::sim::{Duration, Params, Policy, Workload};
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
@@ -27,12 +27,20 @@ impl LeaseOffer {
     /// The words on its button.
     pub fn says(self) -> String {
         let verb = if self.turns_renewal_on { "Renew" } else { "Use" };
-        let all =
-            [("lease", Some(self.lease)), ("deadline", self.deadline), ("minimum hold", self.hold)];
-        let changed = all
+        format!("{verb} {}", list(&self.settings()))
+    }
+
+    /// What changes besides the lease, such as "with a deadline of 61 s".
+    pub fn besides_lease(self) -> Option<String> {
+        let others = &self.settings()[1..];
+        (!others.is_empty()).then(|| format!("with {}", list(others)))
+    }
+
+    fn settings(self) -> Vec<String> {
+        [("lease", Some(self.lease)), ("deadline", self.deadline), ("minimum hold", self.hold)]
             .iter()
-            .filter_map(|(name, length)| Some(format!("a {name} of {}", in_units((*length)?))));
-        format!("{verb} {}", list(&changed.collect::<Vec<String>>()))
+            .filter_map(|(name, length)| Some(format!("a {name} of {}", in_units((*length)?))))
+            .collect()
     }
 }
 
@@ -65,6 +73,25 @@ fn in_units(length: Duration) -> String {
 impl Report {
     fn is_scheduled(&self) -> bool {
         self.lease.witness.workload == Workload::Cron
+    }
+
+    /// Whether the reader's own timers or freeze do harm even with the lease that fits.
+    fn is_harm_left(&self) -> bool {
+        let is_left = |it: &Limits| matches!(it.loss, Loss::WithoutFault(_) | Loss::ByOwnFreeze(_));
+        self.fitting.as_ref().is_some_and(is_left)
+    }
+
+    /// What the settings of [`Report::code`] achieve.
+    pub fn code_caption(&self) -> &'static str {
+        match (self.is_harm_left(), self.is_scheduled()) {
+            (false, _) => "These settings fit what you entered. We added no safety margin.",
+            (true, true) => {
+                "These settings only keep the lock during the work. They do not stop the second e-mail."
+            }
+            (true, false) => {
+                "These settings only keep the lock during the work. They do not stop the loss of data."
+            }
+        }
     }
 
     /// The main answer, and what follows from it.
@@ -102,6 +129,9 @@ impl Report {
                 "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
             }
             Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
+            _ if sends && self.is_harm_left() => {
+                "No lease prevents that: a late client finds the lock free. An idempotency key rules it out."
+            }
             _ if sends => {
                 "A longer delay can always cause a second e-mail. Only an idempotency key rules that out."
             }
@@ -110,6 +140,9 @@ impl Report {
             }
             Loss::ByFault(_) => {
                 "One fault can lose data. The right check at the storage prevents that."
+            }
+            Loss::RuledOut if lock.storage == Policy::Transaction => {
+                "Your storage’s check rules out lost data. This assumes synchronous replication: a replica that lags can lose commits."
             }
             Loss::RuledOut => "Your storage’s check rules out lost data.",
             Loss::NotFound => "Your storage does not rule out lost data.",

@@ -268,10 +268,11 @@ impl Scope {
 /// When faults begin, in words. A late write begins when it is sent.
 fn begin(kinds: Kinds) -> Option<String> {
     let delay = kinds.contains(SearchedFault::Delay);
-    let each = if delay { "Each but a late write" } else { "Each" };
+    let each =
+        if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
     let at_write =
         match kinds.contains(SearchedFault::Pause) || kinds.contains(SearchedFault::Crash) {
-            true => ", and at a client also between its first decision to write and the write",
+            true => ". It can also strike a client just before its first write",
             false => "",
         };
     let latest = instant(limits::LATEST);

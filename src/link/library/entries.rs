@@ -23,6 +23,7 @@ pub const LIBRARIES: &[Library] = &[
             field("RetryPeriod", "interval", GoSeconds),
         ],
         code: "// For LeaderElectionConfig. In ctrl.Options, wrap each value in ptr.To().\nLeaseDuration: {LeaseDuration},\nRenewDeadline: {RenewDeadline},\nRetryPeriod:   {RetryPeriod},",
+        comment: "//",
         messages: &[
             "leader election lost",
             "leaderelection lost",
@@ -36,13 +37,14 @@ pub const LIBRARIES: &[Library] = &[
         version: "7.9",
         source: "https://github.com/lukas-krecan/ShedLock",
         defaults: "service=shedlock&workload=cron&lease=10m&every=1h",
-        behaviour: "Each instance tries once when its timer fires, and nothing renews the lock. lockAtMostFor has no default. Set usingDbTime() in the lock provider, or a fast clock can end the lock early.",
+        behaviour: "Each instance tries once when its timer fires, and by default nothing renews the lock. lockAtMostFor has no default. Set usingDbTime() in the lock provider, or a fast clock can end the lock early.",
         fields: &[
             field("lockAtMostFor", "lease", Iso),
             field("lockAtLeastFor", "hold", Iso),
             field("usingDbTime", "dbtime", Choice(&[("off", "no"), ("on", "yes")])),
         ],
         code: "// Also call usingDbTime() on the configuration of the lock provider.\n@SchedulerLock(name = \"job\", lockAtMostFor = \"{lockAtMostFor}\", lockAtLeastFor = \"{lockAtLeastFor}\")",
+        comment: "//",
         messages: &["Can't extend lock"],
     },
     Library {
@@ -65,6 +67,7 @@ pub const LIBRARIES: &[Library] = &[
             Field { applies: |it| it.renew != Renewal::On, ..field("leaseTime", "lease", Millis) },
         ],
         code: "config.setLockWatchdogTimeout({lockWatchdogTimeout});\nlock.lock({leaseTime}, TimeUnit.MILLISECONDS);",
+        comment: "//",
         messages: &[
             "attempt to unlock lock, not locked by current thread",
             "IllegalMonitorStateException",
@@ -76,9 +79,18 @@ pub const LIBRARIES: &[Library] = &[
         version: "8.2",
         source: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
         defaults: "service=redis&lease=none&retry=100",
-        behaviour: "Nothing renews the lock. Without a timeout, it never expires.",
-        fields: &[field("timeout", "lease", Seconds), field("sleep", "retry", Seconds)],
+        behaviour: "Only your own calls of reacquire() renew the lock. Without a timeout, it never expires.",
+        fields: &[
+            field("timeout", "lease", Seconds),
+            field("sleep", "retry", Seconds),
+            field(
+                "reacquire()",
+                "renew",
+                Choice(&[("auto", "never called"), ("on", "called during the work")]),
+            ),
+        ],
         code: "lock = client.lock(\"job\", timeout={timeout}, sleep={sleep})",
+        comment: "#",
         messages: &["LockNotOwnedError", "Cannot release a lock that's no longer owned"],
     },
     Library {
@@ -90,6 +102,7 @@ pub const LIBRARIES: &[Library] = &[
         behaviour: "acquire() does not renew the lock, and its duration has no default. It stops waiting after 10 retries, while the model goes on.",
         fields: &[field("duration", "lease", Millis), field("retryDelay", "retry", Millis)],
         code: "const lock = await redlock.acquire([\"job\"], {duration}, { retryDelay: {retryDelay} });",
+        comment: "//",
         messages: &[
             "The operation was unable to achieve a quorum during its retry window",
             "Cannot extend an already-expired lock",
@@ -102,9 +115,10 @@ pub const LIBRARIES: &[Library] = &[
         version: "4.17",
         source: "https://github.com/go-redsync/redsync",
         defaults: "service=redlock&lease=8&retry=200",
-        behaviour: "Nothing renews the lock. It stops waiting after 32 tries, while the model goes on.",
+        behaviour: "Only your own calls of Extend() renew the lock. It stops waiting after 32 tries, while the model goes on.",
         fields: &[field("WithExpiry", "lease", GoSeconds)],
         code: "mutex := rs.NewMutex(\"job\", redsync.WithExpiry({WithExpiry}))",
+        comment: "//",
         messages: &[
             "failed to unlock, lock was already expired",
             "lock already taken, locked nodes",
@@ -119,6 +133,7 @@ pub const LIBRARIES: &[Library] = &[
         behaviour: "A task is skipped while its lock exists, and nothing renews it. A task that ends frees the lock, whoever has it. The model leaves out onOneServer(), which is meant for several servers.",
         fields: &[field("withoutOverlapping", "lease", Minutes)],
         code: "$schedule->command('job')->withoutOverlapping({withoutOverlapping});",
+        comment: "//",
         messages: &[],
     },
     Library {
@@ -130,6 +145,7 @@ pub const LIBRARIES: &[Library] = &[
         behaviour: "The client keeps its session alive. The server cuts the timeout to 20 ticks, so a longer one needs a longer tickTime. isAcquiredInThisProcess() stays true after the session has expired.",
         fields: &[field("sessionTimeoutMs", "lease", Millis), field("tickTime", "tick", Millis)],
         code: "// In zoo.cfg: tickTime={tickTime}\nCuratorFrameworkFactory.builder().sessionTimeoutMs({sessionTimeoutMs})",
+        comment: "//",
         messages: &["Session expired event received"],
     },
 ];

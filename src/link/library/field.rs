@@ -102,12 +102,12 @@ impl Field {
     pub fn enter(&self, text: &str, params: &Params) -> Result<Params, String> {
         let Some(key) = self.key() else { return Ok(*params) };
         let typed = text.trim().trim_matches('"').to_ascii_lowercase().replace([' ', '_'], "");
-        let is_number = typed.ends_with(|last: char| last.is_ascii_digit());
+        let is_number = !typed.contains(char::is_alphabetic);
         let word = match self.unit {
             Unit::Choice(all) => {
                 all.iter().find(|(_, name)| *name == text).map(|(word, _)| word.to_string())
             }
-            _ if typed.starts_with("pt") => parse_iso(&typed[2..]).map(|it| it.to_string()),
+            _ if typed.starts_with('p') => parse_iso(&typed[1..]).map(|it| it.to_string()),
             Unit::Seconds | Unit::GoSeconds if is_number => Some(typed + "s"),
             // ShedLock reads a bare number as milliseconds.
             Unit::Millis | Unit::Iso if is_number => Some(typed + "ms"),
@@ -149,9 +149,10 @@ fn print_iso(length: Duration) -> String {
     format!("PT{}{}{seconds}", part(minutes / 60, 'H'), part(minutes % 60, 'M'))
 }
 
-/// Reads what follows `PT`, in small letters.
+/// Reads what follows `P`, in small letters. Before the `t`, an `m` would mean months.
 fn parse_iso(text: &str) -> Option<Duration> {
-    const UNITS: [char; 3] = ['h', 'm', 's'];
-    let add = |sum: Duration, part: &str| Some(sum + parse_seconds(part)?);
-    text.split_inclusive(UNITS).try_fold(Duration::ZERO, add).filter(|_| text.ends_with(UNITS))
+    let (days, time) = text.split_once('t').unwrap_or((text, ""));
+    let has_units =
+        (days.is_empty() || days.ends_with('d')) && text.ends_with(['d', 'h', 'm', 's']);
+    parse_seconds(&[days, time].concat()).filter(|_| has_units)
 }

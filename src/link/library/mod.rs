@@ -6,8 +6,8 @@ mod field;
 pub use entries::LIBRARIES;
 pub use field::{Field, Unit};
 
-use super::{Key, Query};
-use crate::sim::{Params, Protocol};
+use super::{Key, Query, schema};
+use crate::sim::{Duration, Params, Protocol};
 
 /// The values of the key `library`.
 pub(super) static WORDS: [&str; LIBRARIES.len() + 1] = {
@@ -43,6 +43,8 @@ pub struct Library {
     /// The settings in its syntax. `{name}` stands for the value of a field. A line is left out if
     /// its field does not apply.
     pub code: &'static str,
+    /// What begins a comment in its language.
+    pub comment: &'static str,
     /// What it logs or throws when it has lost a lock, without the parts that vary.
     pub messages: &'static [&'static str],
 }
@@ -80,7 +82,23 @@ impl Library {
                     .then(|| line.replace(&gap, &field.expression(params)))
             })
         };
-        self.code.lines().filter_map(fill).collect::<Vec<String>>().join("\n")
+        let duties =
+            self.duties(params).map(|it| format!("{} Your own code must {it}.", self.comment));
+        duties.chain(self.code.lines().filter_map(fill)).collect::<Vec<String>>().join("\n")
+    }
+
+    /// What the clients of a run do, though no setting makes the library do it.
+    fn duties(&self, params: &Params) -> impl Iterator<Item = String> {
+        let lacks = |key| self.field(key, params).is_none();
+        let renews = params.has_renewals()
+            && (!self.params().has_renewals()
+                || params.interval.is_some() && lacks(&schema::INTERVAL));
+        let holds = !params.hold.is_zero() && lacks(&schema::HOLD);
+        let interval = || Duration::from_millis(params.interval_for(params.lease).as_millis());
+        let renewal = renews.then(|| format!("renew the lock every {} s", interval()));
+        renewal
+            .into_iter()
+            .chain(holds.then(|| format!("keep the lock for at least {} s", params.hold)))
     }
 }
 

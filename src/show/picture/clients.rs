@@ -195,7 +195,7 @@ impl Drawing<'_> {
         } else if knows {
             forms(["knows it, and writes all the same", "writes all the same"])
         } else if both {
-            vec![format!("{service} has forgotten it"), "forgotten".into(), "has no lock".into()]
+            vec![format!("{service} forgot the lock"), "forgotten".into(), "has no lock".into()]
         } else {
             forms(["only thinks it has the lock", "thinks it has the lock", "has no lock"])
         };

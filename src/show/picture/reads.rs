@@ -72,7 +72,8 @@ impl Drawing<'_> {
     }
 }
 
-fn words(Read { client, parts, .. }: &Read) -> Vec<String> {
+fn words(Read { client, parts, version, .. }: &Read) -> Vec<String> {
     let found = if parts.is_empty() { "empty".into() } else { lines(parts) };
-    vec![format!("{client} reads: {found}"), format!("{client} reads")]
+    let version = version.map(|it| format!(" v{it}")).unwrap_or_default();
+    vec![format!("{client} reads{version}: {found}"), format!("{client} reads{version}")]
 }

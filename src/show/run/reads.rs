@@ -1,7 +1,7 @@
 //! What each client found when it read the file.
 
 use super::{NEVER, Run};
-use crate::sim::{ClientId, Duration, Event, EventKind, Policy, Time, Token};
+use crate::sim::{ClientId, Duration, Event, EventKind, Policy, Time, Token, Version};
 
 /// A read whose answer reached its client.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -16,6 +16,8 @@ pub struct Read {
     pub parts: Vec<ClientId>,
     /// The fencing token that the client showed.
     pub token: Option<Token>,
+    /// The version of the file, if the storage checks that.
+    pub version: Option<Version>,
 }
 
 impl Run {
@@ -39,6 +41,7 @@ impl Run {
                 client: client.id,
                 served: if has_waited { served.min(soonest) } else { served },
                 heard: event.at,
+                version: (params.storage == Policy::Conditional).then_some(version),
                 parts: last.map(|last| last.parts.clone()).unwrap_or_default(),
                 token: client.turn.and_then(|turn| self.turns[turn].token).filter(|_| shows_token),
             })

@@ -165,7 +165,8 @@ pub fn is_worth_naming(run: &Run, condition: &Cause) -> bool {
     match condition {
         Cause::Fault(fault) => !matches!(fault.kind, FaultKind::Partition { server: Some(_), .. }),
         Cause::Setting(key) => {
-            [&schema::WORK, &schema::RENEW, &schema::LATENCY, &schema::DEADLINE].contains(key)
+            [&schema::WORK, &schema::RENEW, &schema::LATENCY, &schema::DEADLINE, &schema::HOLD]
+                .contains(key)
                 && setting(run, key).is_some()
         }
     }

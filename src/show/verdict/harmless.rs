@@ -170,20 +170,29 @@ fn went_well(run: &Run) -> String {
     };
     let got = a.got.unwrap_or_default();
     let is_held = |from| (got..a.done).contains(&from);
+    let service = service_name(run.setup().params().service);
+    let is_slow = run.arrivals().iter().any(|arrival| arrival.is_slow);
+    let slow = is_slow.then_some("The slow write came while its sender still had the lock.");
     let why = if run.setup().params().is_pooled() {
         "That was luck: the pool chooses the connections. Try another seed.".into()
     } else if run.turns.iter().any(|turn| turn.why.is_some_and(|why| why != Ended::Released)) {
         "A lock ended without a release, but no write came late.".into()
     } else if a.freezes.iter().any(|freeze| is_held(freeze.from)) {
-        "A woke up while the lock was still its own.".into()
-    } else if run.arrivals().iter().any(|arrival| arrival.is_slow) {
-        "The slow write came while its sender still had the lock.".into()
+        ["A woke up while the lock was still its own."]
+            .into_iter()
+            .chain(slow)
+            .collect::<Vec<_>>()
+            .join(" ")
+    } else if let Some(slow) = slow {
+        slow.into()
+    } else if a.lease_over.is_some_and(is_held) {
+        format!("A’s lease ran out, but {service} gave the lock to nobody else.")
     } else if !a.renewals.is_empty() && a.done.since(got) > run.setup().granted_lease() {
         "A renewed its lease in time.".into()
     } else if a.cut_off().is_some_and(|cut| is_held(cut.span.from)) {
         "A kept the lock while it was cut off.".into()
     } else if run.service_faults.iter().any(|fault| is_held(fault.span.from)) {
-        format!("{} kept the lock through it.", service_name(run.setup().params().service))
+        format!("{service} kept the lock through it.")
     } else {
         format!("{} took turns.", clients(&all))
     };

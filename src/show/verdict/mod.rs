@@ -4,7 +4,7 @@ mod causes;
 mod harmless;
 mod progress;
 
-use super::phrases::{never_get_the_lock, number, owners, seconds, times};
+use super::phrases::{about, never_get_the_lock, number, owners, seconds, times};
 use super::run::Run;
 use super::words::{capital, clients, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
@@ -110,6 +110,9 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
             "The e-mail is sent {}.",
             times(run.jobs.iter().map(|job| job.sent).max().unwrap_or_default())
         ),
+        Harm::MissedJob if let Some(length) = progress::skipped_for(run) => {
+            format!("No other job starts for {}.", about(length))
+        }
         Harm::MissedJob => format!(
             "The job did not run for {}.",
             seconds(run.setup().params().every * run.longest_miss().len() as u64)

@@ -3,7 +3,7 @@
 
 use super::harmless::end_of_work;
 use crate::show::phrases::{about, number, seconds};
-use crate::show::run::{NEVER, Run, ServiceFaultKind};
+use crate::show::run::{NEVER, Run, ServiceFaultKind, Turn};
 use crate::show::words::{capital, service_name};
 use crate::sim::{Duration, Ended, GaveUp, Policy};
 
@@ -80,15 +80,24 @@ pub fn price(run: &Run) -> &'static str {
     }
 }
 
+/// The lock that stood in the way of the longest row of missed jobs, if it ever ended.
+fn blocker(run: &Run) -> Option<&Turn> {
+    let due = run.longest_miss().last()?.due;
+    run.turns.iter().find(|turn| turn.span.contains(due) && turn.span.to != NEVER)
+}
+
+/// The length of that lock, if it outlasts the periods of the run. Their count is then too low.
+pub fn skipped_for(run: &Run) -> Option<Duration> {
+    let next_due = run.jobs.last()?.due + run.setup().params().every;
+    blocker(run).filter(|turn| turn.span.contains(next_due)).map(|turn| turn.span.length())
+}
+
 /// How many jobs were missed, and which lock stood in their way.
 pub fn missed(run: &Run) -> String {
-    let last = run.longest_miss().last();
-    let blocker = last.and_then(|job| {
-        run.turns.iter().find(|turn| turn.span.contains(job.due) && turn.span.to != NEVER)
-    });
-    let blocker = blocker
+    let blocker = blocker(run)
         .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
     let count = match run.trace.outcome.missed {
+        _ if skipped_for(run).is_some() => "Every job that is due meanwhile is".into(),
         1 => "One job was".into(),
         many => format!("{} jobs were", capital(&number(many as usize))),
     };

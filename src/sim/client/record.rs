@@ -121,6 +121,10 @@ impl RecordLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         let Message::Reply { reply, asked } = message else { return None };
+        // After a freeze, the answer races with the deadline. The model takes the worse order.
+        if self.deadline.has_passed(context.now) {
+            return None;
+        }
         let fits = (reply == Reply::Released) == (self.role == Role::Releasing);
         self.asked.take_if(|open| *open == asked && fits)?;
         let (now, lease) = (context.now, context.setup.granted_lease());

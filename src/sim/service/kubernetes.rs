@@ -11,6 +11,8 @@
 //! - A holder renews one RetryPeriod after its last success. It tries until its deadline, even if
 //!   it sees another holder. If it finds the Lease free, it takes it again, and no callback says
 //!   so (`renew`, `tryAcquireOrRenew`). The program then still has its old token.
+//! - The deadline cancels a request that is under way. So a holder gives up if it freezes during a
+//!   renewal until its deadline is over. Between two renewals, the same freeze starts no deadline.
 //! - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
 //!   once. Version 0.34 asks only its cached copy whether it is the holder, so it can clear the
 //!   name of its successor (`release`; here `release=naive`).

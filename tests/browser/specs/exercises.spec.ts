@@ -61,6 +61,7 @@ async function solveAll(page: Page, use: typeof byTouch) {
       await expect(page.locator("#task")).toBeFocused();
     }
     await patiently(says(page)).toContainText("Not yet.");
+    await expect(page.locator(".notice:visible")).toHaveCount(0);
     await act(["button", "Hint"]);
     await expect(page.locator(".hints li")).toHaveCount(1);
     for (const action of actions) await act(action);

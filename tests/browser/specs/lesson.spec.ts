@@ -90,6 +90,7 @@ test("keys turn slides from moment to moment, on to the next run, and back", asy
   await page.keyboard.press("PageUp");
   await expect(says(page)).toHaveText("B’s data is lost.");
   await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Present" })).toBeFocused();
   await expect(page.locator(".quiet")).toBeVisible();
   await open(page, "quiz=stored&present=on");
   for (const key of [...keys, ...keys, ...keys]) await page.keyboard.press(key);
@@ -127,4 +128,28 @@ test("on every slide at 1920 x 1080 the picture takes half of the screen, and no
     slides++;
   }
   expect(slides).toBeGreaterThan(60);
+});
+
+test("the caption of a slide stays in view below the highest picture", async ({ page }) => {
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await open(page, "present=on&service=redlock&nodes=7&clients=5&scenario=clock-jump");
+  await expect(says(page)).toBeInViewport({ ratio: 1 });
+});
+
+test("the end of the slider is the verdict", async ({ page }) => {
+  await open(page, "storage=fencing");
+  for (const key of ["Home", "End"]) await page.getByRole("slider", { name: "Moment" }).press(key);
+  await expect(says(page)).toHaveText("B’s data is safe.");
+});
+
+test("in a low window, each button brings its result into view", async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await open(page);
+  await page.getByRole("button", { name: "Play the story" }).first().press("Enter");
+  await expect(picture(page)).toBeInViewport({ ratio: 0.95 });
+  await page.getByRole("button", { name: "Guess first" }).press("Enter");
+  await expect(says(page)).toBeInViewport();
+  await open(page, "pause=9&ask=lease");
+  await page.locator(".limits:not([data-stale]) thead a").press("Enter");
+  await expect(page.locator("#witness")).toBeInViewport({ ratio: 0.6 });
 });

@@ -52,3 +52,9 @@ test("values are entered in the units of a library, and one that it refuses stay
   await enter("LeaseDuration", "30");
   await expect(page.locator(".notice:visible")).toHaveCount(0);
 });
+
+test("the code for a scheduled job has an idempotency key", async ({ page }) => {
+  await open(page, "library=shedlock&ask=lease");
+  await page.getByRole("link", { name: "Choose a check, with code" }).click();
+  await expect(page.locator("#which pre")).toContainText(/idempotency/i);
+});

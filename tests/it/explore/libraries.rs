@@ -40,14 +40,16 @@ fn every_field_reads_what_it_prints_and_explains_nonsense() {
         let params = library.params();
         for field in library.fields {
             assert_eq!(field.enter(&field.print(&params), &params), Ok(params), "{}", field.name);
-            for nonsense in ["", "x", "-1", "PT", "PT5", "ptä", "30,000", "99999999999999999999"] {
+            for nonsense in
+                ["", "x", "-1", "PT", "PT5", "P1M", "1h30", "ptä", "30,000", "99999999999999999999"]
+            {
                 let error = field.enter(nonsense, &params).expect_err(nonsense);
                 assert!(error.starts_with(field.name) && error.contains(nonsense), "{error}");
             }
         }
     }
     let shedlock = Library::from_word("shedlock").expect("it is there");
-    for text in ["PT1H30M", "\"PT90M\"", "90m", "1.5 h", "5_400_000"] {
+    for text in ["PT1H30M", "\"PT90M\"", "90m", "1h30m", "P0DT90M", "1.5 h", "5_400_000"] {
         let params = shedlock.fields[0].enter(text, &shedlock.params()).expect(text);
         assert_eq!(shedlock.fields[0].print(&params), "PT1H30M");
     }
@@ -126,7 +128,8 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
         "library=redisson&scenario=outage&pause=60",
         "library=redis-py&scenario=outage&pause=60",
         "library=client-go&scenario=outage&pause=1",
-        "library=client-go&lease=167&deadline=107&interval=26&pause=140",
+        "library=client-go&lease=167&deadline=107&interval=26&pause=100",
+        "service=consul&lease=15&work=40&pause=20",
         "library=laravel&starts=0,5",
     ] {
         assert_eq!(report(&query(link)).offer(), None, "{link}");
@@ -134,7 +137,7 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
     assert_eq!(advised("library=shedlock").lease, seconds(600));
     let margin = report(&query("library=redis-py&lease=60&work=40")).code();
     assert!(margin.is_some_and(|it| it.contains("timeout=60")));
-    let longer = advised("library=client-go&lease=137&deadline=107&interval=26&pause=140");
+    let longer = advised("library=client-go&lease=120&deadline=107&interval=26&pause=100");
     assert_eq!(longer.deadline, Some(seconds(107)));
 }
 
@@ -153,4 +156,62 @@ fn limits_that_would_take_millions_of_renewals_are_not_known() {
     ] {
         assert_eq!(report(&query(link)).summary().0, "The limits are not known.");
     }
+}
+
+#[test]
+fn a_freeze_during_a_renewal_must_end_before_the_deadline_of_client_go() {
+    let limit = report(&query("library=client-go")).own.freeze.length.expect("there is one");
+    assert!((seconds(9)..seconds(10)).contains(&limit), "{limit}");
+    for link in [
+        "pause=12",
+        "pause=12&lease=60",
+        "deadline=20",
+        "lease=167&deadline=107&interval=26&pause=140",
+    ] {
+        let params = advised(&format!("library=client-go&{link}"));
+        assert!(params.deadline > Some(params.pause), "{link}");
+    }
+}
+
+#[test]
+fn settings_are_not_said_to_fit_if_the_second_email_stays() {
+    let fits = |link| report(&query(link)).code_caption().contains("fit what you entered");
+    assert!(fits("library=shedlock") && fits("library=laravel&storage=idempotent"));
+    for link in [
+        "library=laravel",
+        "library=shedlock&every=5",
+        "library=shedlock&every=60&pause=90",
+        "library=shedlock&scenario=late&pause=90&every=60",
+    ] {
+        assert!(!fits(link), "{link}");
+    }
+}
+
+#[test]
+fn copied_settings_name_what_the_library_does_not_do_by_itself() {
+    let code = |link| report(&query(link)).code().expect(link);
+    for (link, duty) in [
+        (
+            "library=redis-py&lease=30&renew=on&work=40",
+            "# Your own code must renew the lock every 10 s.",
+        ),
+        ("library=redisson&interval=1", "// Your own code must renew the lock every 1 s."),
+        ("library=laravel&hold=20", "// Your own code must keep the lock for at least 20 s."),
+    ] {
+        assert_eq!(code(link).lines().next(), Some(duty));
+    }
+    assert!(LIBRARIES.iter().all(|it| !it.code(&it.params()).contains("Your own code")));
+}
+
+#[test]
+fn an_impossible_lease_falls_back_to_that_of_the_library() {
+    let (query, notices) = Query::parse("library=client-go&lease=none");
+    assert_eq!(query.print(), "library=client-go");
+    assert!(notices[0].to_string().ends_with("15 is used."), "{notices:?}");
+}
+
+#[test]
+fn a_transaction_rules_out_a_loss_only_with_synchronous_replication() {
+    let link = "service=shedlock&storage=transaction&lag=5000";
+    assert!(report(&query(link)).summary().1.contains("assumes synchronous replication"));
 }

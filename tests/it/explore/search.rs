@@ -316,7 +316,7 @@ fn bounds_name_only_the_faults_that_the_service_can_have() {
     assert!(!etcd.contains("clock"), "{etcd}");
     let redis = told("service=redis", "late:1:jump");
     assert!(redis.contains("A clock jumps by 2.5 or 6 seconds."), "{redis}");
-    assert!(redis.contains("Each begins at any step of the first 48 h. A"), "{redis}");
+    assert!(redis.contains("A fault begins at any step of the first 48 h. A"), "{redis}");
     for text in ["late:1:jump", "late:1:none"] {
         assert_eq!(
             told("scenario=normal", text),
@@ -328,11 +328,14 @@ fn bounds_name_only_the_faults_that_the_service_can_have() {
 #[test]
 fn bounds_say_when_faults_begin_except_for_a_late_write() {
     let anywhere = "begins at any step of the first 48 h";
-    let at_write = ", and at a client also between its first decision to write and the write.";
+    let at_write = ". It can also strike a client just before its first write.";
     for (kinds, sentence) in [
-        ("pause.cut", format!(" Each {anywhere}{at_write}")),
-        ("cut", format!(" Each {anywhere}.")),
-        ("delay.failover", format!(" Each but a late write {anywhere}.")),
+        ("pause.cut", format!(" A fault {anywhere}{at_write}")),
+        ("cut", format!(" A fault {anywhere}.")),
+        (
+            "delay.failover",
+            format!(" A write is delayed when it is sent. Any other fault {anywhere}."),
+        ),
     ] {
         let words = told("scenario=normal", &format!("late:1:{kinds}"));
         assert!(words.contains(&sentence), "{words}");

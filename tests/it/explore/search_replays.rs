@@ -60,8 +60,11 @@ fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), Tes
             FaultKind::Stop { .. } => (SearchedFault::Stop, true),
             FaultKind::Revoke { .. } => (SearchedFault::Revoke, true),
             FaultKind::Failover => (SearchedFault::Failover, true),
-            FaultKind::SetClock { to, by, .. } => {
-                (SearchedFault::Back, *to == Direction::Back && scope.jumps().contains(by))
+            FaultKind::SetClock { to: Direction::Back, by, .. } => {
+                (SearchedFault::Back, scope.jumps().contains(by))
+            }
+            FaultKind::SetClock { to: Direction::Ahead, by, .. } => {
+                (SearchedFault::Jump, found.goes_by_client_clocks() && scope.jumps().contains(by))
             }
             FaultKind::Split { length, .. } => (SearchedFault::Split, length.is_none()),
         };
@@ -100,6 +103,14 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
     }
     let (tried, found) = (tried.get(), found.get());
     assert!(found * 10 > tried, "{found} of {tried} go wrong by faults that were added");
+}
+
+#[test]
+fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), TestCaseError> {
+    let setup = Query::parse("service=shedlock&scenario=custom").0.setup();
+    let bounds = Bounds::read("double:1:jump").expect("bounds");
+    let found = Search::new(&setup, bounds).finish().counterexample.expect("B sees it expired");
+    assert_within(bounds, &setup, found)
 }
 
 proptest! {

@@ -3,12 +3,12 @@
 use lock_simulator::explore::limits::Report;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{
-    Duration, EventKind, Fault, FaultKind, Params, ServiceKind, Start, Time, Trace,
+    Duration, Event, EventKind, Fault, FaultKind, Params, ServiceKind, Start, Time, Trace,
 };
 use proptest::prelude::any;
 
 use super::limits::{costs_the_lock, tried_length};
-use crate::support::{A, B, acquired, at, link, linked, millis, run, sample, seconds};
+use crate::support::{A, B, acquired, at, has, link, linked, millis, run, sample, seconds};
 
 /// How far a real time may lie outside the model's range. It was fixed before the comparison.
 const TOLERANCE: Duration = Duration::from_millis(500);
@@ -131,6 +131,31 @@ const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
     ("zookeeper&lease=10", "pause:A:0:20", Milestone::Takeover, &[10_300, 11_700]),
 ];
 
+/// Whether a leader of client-go freezes while it waits for the answer to a renewal. That takes one
+/// moment in a thousand, and was measured by itself.
+fn freezes_in_renewal(begins: Time, trace: &Trace) -> bool {
+    let params = trace.setup.params();
+    let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Extended { .. });
+    let due =
+        trace.events.iter().rfind(is_renewed).map(|it| it.at + params.interval_for(params.lease));
+    params.is_timed_by_waiters()
+        && has(trace, |kind| matches!(kind, EventKind::Paused { .. }))
+        && due.is_some_and(|due| due < begins)
+}
+
+/// kube-controller-manager 1.34.3 ended each of these the same way in five runs of five. To catch it
+/// in a renewal, the API server was stopped until the freeze began.
+#[test]
+fn a_leader_that_freezes_in_a_renewal_gives_up_as_the_real_one_does() {
+    for (millis, length, is_in_renewal, stepdowns) in
+        [(4_130, 11, true, 1), (4_130, 6, true, 0), (5_000, 11, false, 0)]
+    {
+        let trace = run(leader(&format!("service=kubernetes&faults=pause:A:{millis}ms:{length}")));
+        assert_eq!(freezes_in_renewal(at(millis), &trace), is_in_renewal);
+        assert_eq!(trace.outcome.stepdowns, stepdowns, "{millis} {length}");
+    }
+}
+
 #[test]
 fn times_of_real_servers_lie_within_the_range_of_the_model() {
     let mut outside = Vec::new();
@@ -139,6 +164,7 @@ fn times_of_real_servers_lie_within_the_range_of_the_model() {
         let lock = Query::parse(&format!("workload=leader&scenario=custom&lease=15&work=2&latency=1&faults={fault}&service={service}")).0.params;
         let kind = lock.faults.iter().next().expect("a fault").kind;
         let mut model: Vec<Duration> = runs(lock, kind, 300)
+            .filter(|(begins, trace)| !freezes_in_renewal(*begins, trace))
             .filter_map(|(begins, trace)| {
                 let event = trace.events.iter().find(|it| match milestone {
                     Milestone::Takeover => {

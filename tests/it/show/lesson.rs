@@ -28,6 +28,7 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
         for (link, wanted, times) in [
             ("", "A reads: empty", 1),
             ("", "33", 0),
+            ("storage=conditional", "A reads v0", 1),
             ("storage=fencing&pause=3", "B reads: A’s line", 1),
             ("storage=fencing&pause=5.2", "B reads: empty", 1),
             ("storage=fencing&pause=5.2", "B never read", 1),

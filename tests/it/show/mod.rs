@@ -5,5 +5,6 @@ mod exports;
 mod goldens;
 mod lesson;
 mod picture;
+mod remedies;
 mod sentences;
 mod verdict;

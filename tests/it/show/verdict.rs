@@ -357,3 +357,17 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
         assert!(all.contains(words), "{link}: {all}");
     }
 }
+
+#[test]
+fn a_verdict_does_not_play_down_a_lapsed_lease_a_slow_write_or_a_long_lock() {
+    for (link, words) in [
+        ("service=chubby&work=40&faults=outage:service:1:30", "A’s lease ran out"),
+        ("service=consul&lease=15&work=40&faults=outage:service:5:30", "A’s lease ran out"),
+        ("faults=pause:A:work:1,delay:A-storage:write:9", "The slow write came"),
+        ("library=shedlock&lease=30m&work=20m&every=60", "No other job starts for 20 min."),
+        ("library=shedlock&lease=30m&hold=20m&every=60", "the minimum hold was 20 min"),
+    ] {
+        let said = said(&linked(&format!("scenario=custom&{link}")));
+        assert!(said.contains(words), "{link}: {said}");
+    }
+}

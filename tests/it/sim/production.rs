@@ -202,7 +202,7 @@ fn a_length_may_have_a_unit_up_to_48_hours() {
         (query.print().as_str(), notices),
         ("lease=90m&pause=90&work=0.25&hold=300&starts=0,48h", vec![])
     );
-    for wrong in ["49h", "1d", "h", "5mm", "1h30m", "9999999999999h"] {
+    for wrong in ["49h", "3d", "h", "5mm", "30m1h", "48h1s", "9999999999999h"] {
         assert_eq!(Query::parse(&format!("lease={wrong}")).1.len(), 1, "{wrong}");
     }
 }

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Setup};
+use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Params, Setup};
 use lock_simulator::tools::choose::{
     Advice, Harm, Have, Syntax, System, Target, choose, highlight,
 };
@@ -142,4 +142,15 @@ fn the_timeout_in_code_for_postgresql_outlasts_the_work() {
         lock_simulator::tools::choose::timeout(Have::Postgres, &params)
             > params.work + params.pause
     );
+}
+
+#[test]
+fn code_that_does_not_renew_warns_of_work_that_outlasts_its_lease() {
+    let warns = |have, work| {
+        let reader = Params { work: Duration::from_secs(work), ..Params::default() };
+        choose(System { have, ..System::default() }, Duration::from_secs(30))
+            .warning(&reader)
+            .is_some()
+    };
+    assert!(warns(Have::Redis, 40) && !warns(Have::Redis, 20) && !warns(Have::Etcd, 40));
 }

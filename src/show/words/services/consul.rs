@@ -21,6 +21,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     in_doubt: None,
     usual: "lease=15&pause=60",
     limits: Some(
-        "Consul waits twice the lease, but promises only one. The outage here is silent: after errors, a real holder gives up within seconds.",
+        "These limits rely on Consul’s waiting twice the lease. It promises only one. The outage here is silent: after errors, a real holder gives up within seconds.",
     ),
 };

@@ -21,6 +21,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     in_doubt: None,
     usual: "workload=leader&lease=15&pause=30",
     limits: Some(
-        "A takeover can take longer than LeaseDuration plus RetryPeriod. That common formula leaves out the waiter’s jitter.",
+        "A freeze during a renewal counts against RenewDeadline. A takeover can take longer than LeaseDuration plus RetryPeriod. That common formula leaves out the waiter’s jitter.",
     ),
 };

@@ -18,6 +18,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     in_doubt: None,
     usual: "",
     limits: Some(
-        "The longest wait is for a host that vanishes: only TCP keepalive notices that. An idle process that dies frees the lock at once.",
+        "The longest wait is for a host that vanishes: only TCP keepalive notices that. An idle process that dies frees the lock at once. Idle timeouts are left out. The outage here keeps all connections: a restart ends the lock.",
     ),
 };

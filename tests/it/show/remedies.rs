@@ -1,0 +1,32 @@
+//! The button below a verdict does what it says, and makes nothing else worse.
+
+use lock_simulator::show::{Action, Run, next};
+use lock_simulator::sim::Params;
+
+use crate::support::{linked, run, seconds};
+
+fn remedy(link: &str) -> Option<Params> {
+    match next(&Run::new(linked(link))).action {
+        Action::Remedy(params) => Some(params),
+        Action::Begin(_) | Action::Grow => None,
+    }
+}
+
+#[test]
+fn a_minimum_hold_comes_with_a_lease_that_lasts_as_long() {
+    let held = remedy("service=redis&workload=cron&scenario=late&pause=3").expect("a remedy");
+    assert_eq!(held.hold, seconds(10));
+    assert_eq!(run(Params { pause: seconds(9), ..held }).outcome.duplicates, 0);
+}
+
+#[test]
+fn a_longer_period_is_no_remedy_if_the_gap_grows() {
+    let link = "workload=cron&scenario=custom&work=100&faults=hang:A:work~0.25,crash:A:155.29";
+    assert!(remedy(link).is_none_or(|it| it.every == seconds(60)));
+}
+
+#[test]
+fn the_lease_for_a_killed_job_ends_before_the_next_job_is_due() {
+    let link = "service=redis&workload=cron&scenario=crash&lease=24h&work=400&every=10m";
+    assert_eq!(run(remedy(link).expect("a remedy")).outcome.missed, 1);
+}
