@@ -34,7 +34,8 @@ pub struct Finding {
     /// A smallest set without which the harm disappears. If each of two faults is enough, it has
     /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
     pub causes: Vec<Cause>,
-    /// What else the harm needs: without any one of these, it disappears too.
+    /// What else the harm needs: without any one of these, it disappears too. If it needs one of
+    /// several faults, and no fault is named otherwise, all of those are here.
     pub conditions: Vec<Cause>,
 }
 
@@ -108,6 +109,10 @@ pub enum Cause {
 }
 
 impl Cause {
+    fn is_fault(&self) -> bool {
+        matches!(self, Cause::Fault(_))
+    }
+
     /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
     /// the scenario is written as that scenario.
     pub fn print(&self, setup: &Setup) -> String {
@@ -136,6 +141,9 @@ pub fn diagnose(trace: &Trace) -> Diagnosis {
         let causes = causes(trace, harm, &findings, &reruns);
         let mut conditions = suspects(&trace.setup);
         conditions.retain(|it| !causes.contains(it) && !harm.is_in(&reruns.without(&[*it])));
+        if !causes.iter().chain(&conditions).any(Cause::is_fault) {
+            conditions.extend(redundant_faults(harm, &reruns));
+        }
         findings.push(Finding { harm, victims: harm.victims(trace), causes, conditions });
     }
     Diagnosis { class, findings }
@@ -250,17 +258,26 @@ fn causes(trace: &Trace, harm: Harm, worse: &[Finding], reruns: &Reruns) -> Vec<
     let mut runs_left = suspects.len() + BUDGET / trace.events.len().max(100);
     let smallest = (1..suspects.len())
         .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
-    smallest.unwrap_or_else(|| {
-        let mut causes = suspects;
-        while let Some(fewer) = (0..causes.len())
-            .rev()
-            .map(|index| [&causes[..index], &causes[index + 1..]].concat())
-            .find(|fewer| !fewer.is_empty() && cures(fewer))
-        {
-            causes = fewer;
-        }
-        causes
-    })
+    smallest.unwrap_or_else(|| minimized(suspects, cures))
+}
+
+/// The faults that all have to go for a harm to go. Empty if it needs no fault.
+fn redundant_faults(harm: Harm, reruns: &Reruns) -> Vec<Cause> {
+    let faults: Vec<Cause> = suspects(reruns.setup).into_iter().filter(Cause::is_fault).collect();
+    let cures = |causes: &[Cause]| !harm.is_in(&reruns.without(causes));
+    if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
+}
+
+/// Leaves out one cause after another, for as long as the rest `cures`.
+fn minimized(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
+    while let Some(fewer) = (0..causes.len())
+        .rev()
+        .map(|index| [&causes[..index], &causes[index + 1..]].concat())
+        .find(|fewer| !fewer.is_empty() && cures(fewer))
+    {
+        causes = fewer;
+    }
+    causes
 }
 
 /// The first set that `cures`, of `chosen` and `size` more suspects.

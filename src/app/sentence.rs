@@ -80,7 +80,7 @@ fn Whole(page: Page) -> impl IntoView {
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "
             {move || workload_words(page, workload.get())}
-            <span class="w"><Scenarios page />{move || ends_with_scenario().then_some(".")}</span>
+            <span class:w=ends_with_scenario><Scenarios page />{move || ends_with_scenario().then_some(".")}</span>
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>

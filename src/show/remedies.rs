@@ -23,10 +23,7 @@ pub fn of_client(run: &Run) -> Option<Next> {
     let (says, candidates) = match before.class() {
         OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
             if params.unlock == Unlock::Early { "Commit first" } else { "Let only one in" },
-            vec![(
-                "release the lock after the commit".into(),
-                Params { unlock: Unlock::Confirmed, ..params },
-            )],
+            vec![commit_first(params)],
         ),
         OutcomeClass::Duplicated => ("Send it once", against_duplicates(run)),
         OutcomeClass::Stuck => ("Get the work going", against_standstill(run)),
@@ -111,11 +108,16 @@ fn against_duplicates(run: &Run) -> Vec<Candidate> {
         held.0 += ", with a lease as long";
         held.1.lease = hold;
     }
-    vec![
-        held,
+    let others = [
         with_lease(params, (longest_work(run) * 2).round_up(ROUND).max(params.lease)),
         ("use an idempotency key".into(), Params { storage: Policy::Idempotent, ..params }),
-    ]
+    ];
+    // A hold of a whole period would stand in the way of the next job.
+    (hold < params.every).then_some(held).into_iter().chain(others).collect()
+}
+
+fn commit_first(params: Params) -> Candidate {
+    ("release the lock after the commit".into(), Params { unlock: Unlock::Confirmed, ..params })
 }
 
 /// A lease that reaches into the next period costs that job too, so its margin gives way.
@@ -132,6 +134,7 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
     let every = (lease + params.hold).max(params.every);
     let mut candidates = vec![
+        commit_first(params),
         with_lease(params, within_period(run, lease)),
         (
             "do not renew, so that the lease limits the work".into(),

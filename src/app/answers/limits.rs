@@ -44,7 +44,9 @@ pub fn Limits(page: Page) -> impl IntoView {
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
     let shown = RwSignal::new(None::<Query>);
     Effect::watch(move || report.track(), move |(), _, _| shown.set(None), false);
-    let is_bad = move || report.with(|report| !report.is_met_by(&report.own));
+    let is_bad = move || {
+        report.with(|report| !report.is_met_by(&report.own) || report.own.loss.is_expected())
+    };
     view! {
         <div class="limits" aria-busy=move || work.is_stale.get().to_string()>
             <div role="status" id="limits-summary" tabindex="-1">

@@ -101,8 +101,10 @@ impl Demand {
         }
         let with = |lease| self.offer(lock, lease).applied(lock);
         let holder = |run: Params| {
-            let is_allowed =
-                refusal(&run).is_none() && self.hold.is_none_or(|hold| hold <= run.lease);
+            // A lease that nobody renews would cut the minimum hold of a job short.
+            let carries_hold =
+                self.hold.is_some() || run.workload == Workload::Cron && !run.has_renewals();
+            let is_allowed = refusal(&run).is_none() && (!carries_hold || run.hold <= run.lease);
             // The limit for outages ends with the work. The lease must also last until the release.
             let lasts = || {
                 self.disruption == Disruption::Freeze

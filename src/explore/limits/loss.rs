@@ -23,6 +23,11 @@ pub enum Loss {
 }
 
 impl Loss {
+    /// Whether it takes no more than what the reader expects to happen.
+    pub fn is_expected(&self) -> bool {
+        matches!(self, Loss::WithoutFault(_) | Loss::ByOwnFreeze(_))
+    }
+
     /// The run that loses data.
     pub fn witness(&self) -> Option<Params> {
         match *self {

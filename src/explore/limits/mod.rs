@@ -79,6 +79,8 @@ pub struct Report {
     pub with_renewal: Option<Duration>,
     /// The reader's outage, if that is the scenario. The lease then has to fit it, and not a freeze.
     pub outage: Option<Duration>,
+    /// Whether the link's own run loses data, or sends an e-mail twice.
+    run_has_loss: bool,
     /// That lease, with the settings that move with it.
     pub advice: Option<LeaseOffer>,
     /// Whether the reader has said enough for a shorter lease to be advice. An outage is no reason
@@ -103,7 +105,8 @@ impl Report {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
         let is_refused = refusal(&self.lock).is_some();
         let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
-        let keeps_lease = !self.may_shorten || runs_twice;
+        let keeps_lease =
+            !self.may_shorten || runs_twice || self.is_harm_left() && self.library.is_none();
         if keeps_lease && let Some(kept) = self.with_own_lease(advice) {
             return Some(kept);
         }
@@ -155,6 +158,7 @@ impl Report {
             is_worse_for_run: false,
             with_renewal: None,
             outage: None,
+            run_has_loss: false,
             advice: None,
             may_shorten: false,
             lock,
@@ -182,11 +186,9 @@ impl Report {
         let witness = worst.with(demand.disruption, demand.length);
         let mut own = Limits::of(lock, params.starts, freeze);
         // The reader's own run is evidence too.
+        let run_has_loss = loss::is_in(&Outcome::of(*setup));
         let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
-        if is_freeze
-            && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound)
-            && loss::is_in(&Outcome::of(*setup))
-        {
+        if is_freeze && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound) && run_has_loss {
             own.loss = Loss::ByOwnFreeze(params);
         }
         let renewing = Params { renew: Renewal::On, ..lock };
@@ -203,6 +205,7 @@ impl Report {
             with_renewal: renewed.map(|it| it.lease.max(lock.lease.finite().unwrap_or_default())),
             outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
             advice,
+            run_has_loss,
             library,
             lock,
             may_shorten: demand.disruption == Disruption::Freeze

@@ -76,15 +76,14 @@ impl Report {
     }
 
     /// Whether the reader's own timers or freeze do harm even with the lease that fits.
-    fn is_harm_left(&self) -> bool {
-        let is_left = |it: &Limits| matches!(it.loss, Loss::WithoutFault(_) | Loss::ByOwnFreeze(_));
-        self.fitting.as_ref().is_some_and(is_left)
+    pub(super) fn is_harm_left(&self) -> bool {
+        self.own.loss.is_expected() && self.fitting.as_ref().is_some_and(|it| it.loss.is_expected())
     }
 
     /// What the settings of [`Report::code`] achieve.
     pub fn code_caption(&self) -> &'static str {
         match (self.is_harm_left(), self.is_scheduled()) {
-            (false, _) => "These settings fit what you entered. We added no safety margin.",
+            (false, _) => "These settings fit what you entered.",
             (true, true) => {
                 "These settings only keep the lock during the work. They do not stop the second e-mail."
             }
@@ -113,6 +112,12 @@ impl Report {
                 "You can lose the lock even without a freeze.".into()
             }
             Loss::ByOwnFreeze(_) => format!("{freeze} can lose your data."),
+            _ if let Some(outage) = self.outage
+                && self.run_has_loss =>
+            {
+                let harm = if sends { "send the e-mail twice" } else { "lose your data" };
+                format!("An outage of {} can {harm}.", in_units(outage))
+            }
             _ if let Some(outage) = self.outage => {
                 let costs = if self.is_met_by(&self.own) { "never costs" } else { "can cost" };
                 format!("An outage of {} {costs} you the lock.", in_units(outage))
@@ -148,6 +153,9 @@ impl Report {
             Loss::NotFound => "Your storage does not rule out lost data.",
         };
         let lease = match (&self.fitting, self.with_renewal) {
+            (Some(_), _) if self.advice.is_some_and(|it| it.deadline.is_some()) => {
+                " The lease that fits has a reserve beyond its deadline, so that the holder gives up in time.".into()
+            }
             (Some(_), _) => String::new(),
             (None, _) if !lock.has_lease() => String::new(),
             (None, renewed) => {
@@ -161,6 +169,8 @@ impl Report {
             " The run above ends worse with the lease that fits."
         } else if sends && lock.work >= lock.every {
             " Your work takes longer than its period, so some jobs are skipped."
+        } else if self.outage.is_some() && self.is_met_by(&self.own) {
+            " The limit for outages covers a holder at work, and not a client that still waits."
         } else {
             ""
         };

@@ -2,7 +2,7 @@
 
 use super::Unit::{Choice, GoSeconds, Iso, Millis, Minutes, Seconds};
 use super::{Field, Library, Unit};
-use crate::sim::Renewal;
+use crate::sim::{Renewal, Workload};
 
 const fn field(name: &'static str, key: &'static str, unit: Unit) -> Field {
     Field { name, key, unit, applies: |_| true }
@@ -83,11 +83,14 @@ pub const LIBRARIES: &[Library] = &[
         fields: &[
             field("timeout", "lease", Seconds),
             field("sleep", "retry", Seconds),
-            field(
-                "reacquire()",
-                "renew",
-                Choice(&[("auto", "never called"), ("on", "called during the work")]),
-            ),
+            Field {
+                applies: |it| it.workload != Workload::Leader,
+                ..field(
+                    "reacquire()",
+                    "renew",
+                    Choice(&[("auto", "never called"), ("on", "called during the work")]),
+                )
+            },
         ],
         code: "lock = client.lock(\"job\", timeout={timeout}, sleep={sleep})",
         comment: "#",

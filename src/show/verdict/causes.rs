@@ -2,7 +2,7 @@
 
 use crate::diagnosis::{Cause, without};
 use crate::link::{Key, schema};
-use crate::show::phrases::{number, seconds};
+use crate::show::phrases::{number, seconds, times};
 use crate::show::run::Run;
 use crate::show::words::{grouped, list, message_name, route_name, server_name, service_name};
 use crate::sim::{ClockSetting, Ended, EventKind, FaultKind, JobOfA, RenewMode, Renewal, Trace};
@@ -23,15 +23,22 @@ pub fn clauses(run: &Run, causes: &[Cause]) -> String {
     };
     let (masked, struck): (Vec<&Cause>, Vec<&Cause>) = causes.iter().rev().partition(is_masked);
     let list = |causes: &[&Cause], say: &dyn Fn(&Cause) -> String| {
-        list(&causes.iter().map(|it| say(it)).collect::<Vec<String>>())
+        let all: Vec<String> = causes.iter().map(|it| say(it)).collect();
+        let counted = |same: &[String]| match same.len() {
+            1 => same[0].clone(),
+            count => format!("{} {}", same[0], times(count)),
+        };
+        list(&all.chunk_by(String::eq).map(counted).collect::<Vec<String>>())
     };
     if masked.is_empty() || struck.is_empty() {
         return list(&[masked, struck].concat(), &clause);
     }
+    let kind_and_place =
+        |it: &Cause| it.print(run.setup()).split(':').take(2).collect::<Vec<_>>().join(":");
     format!(
-        "{} (or else {} would have done it)",
+        "{} (or else the fault {} would have done it)",
         list(&struck, &clause),
-        list(&masked, &|it| it.print(run.setup()))
+        list(&masked, &kind_and_place)
     )
 }
 
@@ -73,6 +80,9 @@ fn fault(run: &Run, kind: FaultKind) -> String {
         FaultKind::Jump { server, .. } if is_slewed => {
             let rate = grouped(params.slew.get().into());
             format!("the clock of {} ran {rate} ppm too fast", server_name(server, setup))
+        }
+        FaultKind::Jump { .. } if params.profile().has_transactions => {
+            "the database’s clock jumped".into()
         }
         FaultKind::Jump { server, .. } => {
             format!("the clock of {} jumped", server_name(server, setup))

@@ -94,7 +94,12 @@ fn dead_before_overlap(run: &Run, victims: &[ClientId]) -> Option<ClientId> {
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     let who = clients(victims);
     match harm {
-        Harm::LostUpdate => format!("{} is lost.", data_of(victims)),
+        Harm::LostUpdate => {
+            let restored = restored(run, victims);
+            let gone: Vec<ClientId> =
+                victims.iter().copied().filter(|it| !restored.contains(it)).collect();
+            format!("{} is lost.", data_of(&gone))
+        }
         Harm::LeaseOverlap if let Some(dead) = dead_before_overlap(run, victims) => {
             format!("The lock passed on early, but {dead} had crashed.")
         }
@@ -137,6 +142,15 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     }
 }
 
+/// The victims whose line a later write brought back, at the cost of somebody else's.
+fn restored(run: &Run, victims: &[ClientId]) -> Vec<ClientId> {
+    // A leader has many lines in the file, so its name there proves nothing.
+    let Some(last) = run.saved.last().filter(|_| !run.repeats()) else { return Vec::new() };
+    let (back, gone): (Vec<ClientId>, Vec<ClientId>) =
+        victims.iter().partition(|it| last.parts.contains(it));
+    if gone.is_empty() { Vec::new() } else { back }
+}
+
 /// "A’s data", at the beginning of a sentence.
 fn data_of(clients: &[ClientId]) -> String {
     match clients.len() {
@@ -160,7 +174,14 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         why += &format!(" on a lease of {}", seconds(run.setup().granted_lease()));
     }
     match harm {
-        Harm::LostUpdate => loss(run, causes, why),
+        Harm::LostUpdate => match restored(run, victims).as_slice() {
+            [] => loss(run, causes, why),
+            back => format!(
+                "{} {} was overwritten too, but came back with a later write.",
+                loss(run, causes, why),
+                data_of(back)
+            ),
+        },
         Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
         Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
         Harm::MissedJob => format!("{why}.{}", progress::missed(run)),

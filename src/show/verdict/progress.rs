@@ -160,6 +160,7 @@ pub fn led(run: &Run) -> (String, String) {
         None => format!("Only {} led.", first.id),
     };
     let title = match run.longest_idle() {
+        Some(idle) if first == last => format!("No work for {}.", about(idle.length())),
         Some(idle) => format!("No leader for {}.", about(idle.length())),
         None if first == last => format!("{} keeps leading.", first.id),
         None => format!("{} leads now.", last.id),

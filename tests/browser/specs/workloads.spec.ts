@@ -53,3 +53,15 @@ test("a question about a scheduled job asks for its e-mail", async ({ page }) =>
   await expect(page.locator("#simulator")).toContainText("You were right.");
   expect(await axe(page, "#simulator")).toEqual([]);
 });
+
+test("no scenario makes the sentence wider than a small phone", async ({ page }) => {
+  test.slow();
+  await page.setViewportSize({ width: 320, height: 640 });
+  for (const service of ["etcd", "postgres"]) {
+    await open(page, `service=${service}`);
+    for (let index = 0; index < (await scenarios(page).locator("option").count()); index++) {
+      await scenarios(page).selectOption({ index });
+      expect(await scrollsSideways(page), page.url()).toBe(false);
+    }
+  }
+});

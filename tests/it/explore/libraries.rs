@@ -131,6 +131,7 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
         "library=client-go&lease=167&deadline=107&interval=26&pause=100",
         "service=consul&lease=15&work=40&pause=20",
         "library=laravel&starts=0,5",
+        "service=redis&workload=cron&scenario=late&pause=70",
     ] {
         assert_eq!(report(&query(link)).offer(), None, "{link}");
     }
@@ -214,4 +215,17 @@ fn an_impossible_lease_falls_back_to_that_of_the_library() {
 fn a_transaction_rules_out_a_loss_only_with_synchronous_replication() {
     let link = "service=shedlock&storage=transaction&lag=5000";
     assert!(report(&query(link)).summary().1.contains("assumes synchronous replication"));
+}
+
+#[test]
+fn the_advised_lease_of_a_job_covers_the_readers_minimum_hold() {
+    for link in [
+        "service=redis&workload=cron&hold=30&scenario=late&pause=20",
+        "library=redis-py&workload=cron&hold=30&pause=3&lease=5",
+        "library=laravel&hold=120&every=1h&scenario=late&pause=90&lease=60",
+    ] {
+        let params = advised(link);
+        assert_eq!((params.lease, run(params).outcome.duplicates), (params.hold, 0), "{link}");
+        assert!(!report(&query(link)).summary().1.contains("No lease prevents"), "{link}");
+    }
 }

@@ -187,7 +187,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
             // The advice also has to make the library start.
             _ if refusal(setup.params()).is_some() => {}
             // The lease also has to cover the minimum hold.
-            true if advice.is_some_and(|it| it.hold.is_some_and(|hold| hold > own.lease)) => {}
+            true if advice.is_some_and(|it| it.applied(*setup.params()).hold > own.lease) => {}
             // The reader's deadline was too short, and not the lease.
             false if advice.is_some_and(|it| it.deadline.is_some()) => {}
             true => {
@@ -297,4 +297,10 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
             assert_takes_over(&setup, limits.takeover.length.expect(&lock), 1_000);
         }
     }
+}
+
+#[test]
+fn an_outage_that_loses_data_in_the_readers_run_is_said_to_lose_data() {
+    let title = report("scenario=outage&work=60&pause=30&clients=3&again=on").summary().0;
+    assert_eq!(title, "An outage of 30\u{a0}s can lose your data.");
 }

@@ -9,7 +9,7 @@ use lock_simulator::explore::search::{
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Direction, Fault, FaultKind, Outcome, Params, ServiceKind, Setup};
 use proptest::prelude::*;
-use proptest::test_runner::TestRunner;
+use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
 fn any_setups() -> impl Strategy<Value = Setup> {
     prop_oneof![1 => setups(), 3 => custom_setups(ServiceKind::ALL)]
@@ -76,8 +76,9 @@ fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), Tes
 #[test]
 fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
     let (tried, found) = (Cell::new(0), Cell::new(0));
-    let source_file = Some(file!());
-    let mut runner = TestRunner::new(ProptestConfig { source_file, ..ProptestConfig::default() });
+    // The share at the end would fail by chance with a new seed each time.
+    let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
+    let mut runner = TestRunner::new_with_rng(ProptestConfig::with_cases(1_000), random);
     let outcome = runner.run(&(any_setups(), any_bounds()), |(setup, bounds)| {
         tried.set(tried.get() + 1);
         let mut search = Search::new(&setup, bounds);

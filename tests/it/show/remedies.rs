@@ -30,3 +30,17 @@ fn the_lease_for_a_killed_job_ends_before_the_next_job_is_due() {
     let link = "service=redis&workload=cron&scenario=crash&lease=24h&work=400&every=10m";
     assert_eq!(run(remedy(link).expect("a remedy")).outcome.missed, 1);
 }
+
+#[test]
+fn a_minimum_hold_stays_below_the_period() {
+    for late in [55, 70] {
+        let link = format!("service=redis&workload=cron&scenario=late&pause={late}");
+        assert!(remedy(&link).is_some_and(|it| it.hold < it.every), "{link}");
+    }
+}
+
+#[test]
+fn an_early_unlock_that_gets_every_write_refused_is_mended() {
+    let link = "service=chubby&scenario=normal&storage=fencing&sequencer=checked&unlock=early";
+    assert_eq!(run(remedy(link).expect("a remedy")).outcome.accepted, 2);
+}

@@ -28,7 +28,12 @@ fn the_verdict_says_what_went_wrong_and_why() {
             "pause=5.2",
             "A’s data is lost. A froze for 5.2 s on a lease of 5 s. B had read the file before A saved.",
         ),
-        ("scenario=normal&work=8&clients=3&renew=off", "A’s and B’s data is lost."),
+        // C read A's line before B overwrote it, and saves last.
+        (
+            "scenario=normal&work=8&clients=3&renew=off",
+            "A’s data was overwritten too, but came back",
+        ),
+        ("scenario=normal&work=20&clients=3&renew=off", "A’s and B’s data is lost."),
         ("storage=fencing", "33 came too late"),
         ("scenario=crash", "B had to wait for 5.3 s."),
         ("scenario=crash&service=redis&clients=5", "E had to wait for 4.1 s."),
@@ -368,6 +373,22 @@ fn a_verdict_does_not_play_down_a_lapsed_lease_a_slow_write_or_a_long_lock() {
         ("library=shedlock&lease=30m&hold=20m&every=60", "the minimum hold was 20 min"),
     ] {
         let said = said(&linked(&format!("scenario=custom&{link}")));
+        assert!(said.contains(words), "{link}: {said}");
+    }
+}
+
+#[test]
+fn a_verdict_counts_its_faults_and_its_victims_rightly() {
+    for (link, words) in [
+        ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "A froze for 8 s"),
+        ("scenario=custom&work=20&faults=pause:A:1:8,cut:A-service:1:8", "A froze for 8 s"),
+        ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "A froze for 8 s twice"),
+        ("clients=3&work=4", "A’s data is lost."),
+        ("clients=3&work=4", "B’s data was overwritten too, but came back"),
+        ("library=client-go", "No work for 8 s."),
+        ("service=shedlock&scenario=clock-jump&dbtime=on", "The database’s clock jumped"),
+    ] {
+        let said = said(&linked(link));
         assert!(said.contains(words), "{link}: {said}");
     }
 }

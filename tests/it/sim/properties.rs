@@ -1,10 +1,10 @@
 //! What is true of every run, over random setups.
 
-use crate::support::{custom_setups, said, seconds, setups};
+use crate::support::{custom_setups, linked, said, seconds, setups};
 use lock_simulator::show::words;
 use lock_simulator::sim::{
-    ClientId, Event, EventKind, Fault, GaveUp, Judge, Observer as _, Outcome, OutcomeClass,
-    ServiceKind, Setup, SpanKind, Start, Time, Trace, World,
+    ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
+    Outcome, OutcomeClass, ServiceKind, Setup, SpanKind, Start, Time, Trace, World,
 };
 use proptest::prelude::*;
 
@@ -99,8 +99,11 @@ proptest! {
         let early = trace.end < Time::ZERO + crate::support::seconds(600);
         // A lock that is stranded in a pool ends the run too.
         let is_stranded = setup.params().is_pooled() && !trace.outcome.waiting.is_empty();
-        if early && !is_stranded {
-            prop_assert!(setup.clients().all(over), "ended at {}", trace.end);
+        if early && !is_stranded && !setup.clients().all(over) {
+            // Many clients that poll many servers reach the limit of steps first.
+            let (mut world, mut judge) = (World::new(setup), Judge::default());
+            let steps = (0..).take_while(|_| world.step(&mut judge)).count();
+            prop_assert_eq!((trace.outcome.ending, steps), (Ending::CutShort, 400_000), "ended at {}", trace.end);
         }
         for client in &trace.outcome.waiting {
             prop_assert!(!over(*client));
@@ -176,6 +179,7 @@ proptest! {
             return Ok(());
         }
         let mut judge = Judge::default();
+        let mut is_misled = [false; ClientId::MOST];
         let mut paused_after_check = [false; ClientId::MOST];
         for event in Trace::of(setup).events {
             if let Some(client) = event.client() {
@@ -183,7 +187,11 @@ proptest! {
                 match event.kind {
                     EventKind::Checked { .. } => *paused = false,
                     EventKind::Paused { .. } => *paused = true,
-                    EventKind::WriteSent { .. } => {
+                    // It cannot see through a wall clock that is set back: `clocks.rs` shows that.
+                    EventKind::ClockSet { to: Direction::Back, .. } => {
+                        is_misled[client.index()] = setup.params().profile().client_clock == LeaseClock::Wall;
+                    }
+                    EventKind::WriteSent { .. } if !is_misled[client.index()] => {
                         prop_assert!(judge.may_rely(client) || *paused, "{:?}", event);
                     }
                     _ => {}
@@ -250,8 +258,9 @@ proptest! {
         prop_assert!(outcome.overwritten <= outcome.late_accepted);
         prop_assert_eq!(outcome.late_rejected + outcome.conflicts, outcome.rejected);
         prop_assert_eq!(outcome.stored.is_some(), outcome.accepted > 0);
-        let unharmed = outcome.lost_updates == 0 && outcome.overwritten == 0;
-        prop_assert_eq!(unharmed, outcome.class() != OutcomeClass::Corrupted);
+        prop_assert_eq!(outcome.lost_updates > 0, outcome.class() == OutcomeClass::Corrupted);
+        // A late writer that has read the newest data loses nothing, but the run is not safe.
+        prop_assert!(outcome.overwritten == 0 || outcome.class() != OutcomeClass::Safe);
     }
 }
 
@@ -278,4 +287,12 @@ proptest! {
             }
         }
     }
+}
+
+#[test]
+fn the_log_leaves_out_the_keys_of_failed_tries_in_later_attempts_too() {
+    let link = "service=redlock&scenario=custom&lease=6&check=on&again=on&work=5.52&clients=3&jitter=182&seed=3791017743";
+    let lines = words::log(&linked(link));
+    let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
+    assert!(deleted <= 9 * 5, "{deleted} in nine attempts on five servers");
 }

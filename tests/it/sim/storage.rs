@@ -17,7 +17,12 @@ fn with(setup: Setup, storage: Policy, mark: bool) -> Option<Setup> {
 
 /// Whether a single Redis may hand out a token twice: it has forgotten its counter.
 fn tokens_may_repeat(setup: &Setup) -> bool {
-    let forgets = |kind| matches!(kind, FaultKind::Failover | FaultKind::ServerCrash { .. });
+    let forgets = |kind| {
+        matches!(
+            kind,
+            FaultKind::Failover | FaultKind::Split { .. } | FaultKind::ServerCrash { .. }
+        )
+    };
     setup.params().service == ServiceKind::Redis
         && setup.faults().iter().any(|fault| forgets(fault.kind))
 }
@@ -184,4 +189,12 @@ fn a_holder_may_write_with_the_token_that_was_seen_last() {
         assert_eq!(fates(&trace), [(A, true), (B, true)], "{service:?}");
         assert!(!has(&trace, |kind| matches!(kind, EventKind::WriteRejected { .. })));
     }
+}
+
+#[test]
+fn a_redis_that_lives_on_beside_its_successor_can_repeat_a_token() {
+    let trace = linked(
+        "service=redis&token=incr&storage=fencing&mark=on&scenario=custom&faults=split:A:acquired:5",
+    );
+    assert_eq!((trace.outcome.lost_updates, trace.outcome.is_guarded), (1, false));
 }

@@ -19,6 +19,8 @@ pub(super) struct StepWriter<'a> {
     judge: Judge,
     known: [Known; ClientId::MOST],
     refusals: Vec<Refusals>,
+    /// The servers whose last key came from a try that failed. No step tells of such a key.
+    with_futile_key: Vec<Node>,
 }
 
 /// What has been told of a client so far.
@@ -72,7 +74,14 @@ impl<'a> StepWriter<'a> {
     pub fn new(trace: &'a Trace) -> StepWriter<'a> {
         let known = [Known::default(); ClientId::MOST];
         let refusals = Refusals::of(trace);
-        StepWriter { trace, setup: &trace.setup, judge: Judge::default(), known, refusals }
+        StepWriter {
+            trace,
+            setup: &trace.setup,
+            judge: Judge::default(),
+            known,
+            refusals,
+            with_futile_key: Vec::new(),
+        }
     }
 
     /// Takes note of an event, after it was told.
@@ -83,7 +92,13 @@ impl<'a> StepWriter<'a> {
                 self.known[client.index()].granted =
                     !self.comes_to_nothing(index, client) || self.is_unaware(index, client);
             }
-            EventKind::KeySet { client, .. } => self.known[client.index()].keys += 1,
+            EventKind::KeySet { client, .. } => {
+                self.known[client.index()].keys += 1;
+                self.with_futile_key.retain(|server| *server != event.actor);
+                if self.comes_to_nothing(index, client) {
+                    self.with_futile_key.push(event.actor);
+                }
+            }
             EventKind::KeyGone { client, .. } => {
                 let keys = &mut self.known[client.index()].keys;
                 *keys = keys.saturating_sub(1);

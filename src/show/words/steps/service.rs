@@ -128,6 +128,9 @@ impl StepWriter<'_> {
                 format!("{} {set} the key to {client}’s value {value}.", list(&servers))
             }
             EventKind::KeyGone { client, .. } if !self.known(client).granted => return None,
+            EventKind::KeyGone { .. } if self.with_futile_key.contains(&event.actor) => {
+                return None;
+            }
             EventKind::KeyGone { client, why } => {
                 let servers = self.at_once(index, |kind| {
                     matches!(kind, EventKind::KeyGone { client: other, .. } if other == client)
