@@ -1,7 +1,7 @@
 //! The messages that clients, lock servers and the storage send to each other.
 
 use super::event::{Topic, Write};
-use super::node::{ClientId, LockValue, Node, Token, Version};
+use super::node::{Attempt, ClientId, LockValue, Node, Token, Version};
 use super::time::Time;
 
 /// A message on its way.
@@ -42,9 +42,13 @@ pub enum Message {
         token: Option<Token>,
         /// Its lock value, if it is to leave it there.
         value: Option<LockValue>,
+        /// The attempt that reads; the answer repeats it.
+        attempt: Attempt,
     },
     /// The storage answers.
     Value {
+        /// The attempt that has read.
+        attempt: Attempt,
         /// Who wrote the stored value; nobody, if it is still empty.
         value: Option<ClientId>,
         /// The version of the value.

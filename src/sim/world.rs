@@ -148,9 +148,9 @@ impl World {
                 })
             }
             (Node::Storage, _) => self.with(observer, |actors, context| match message {
-                Message::Read { token, value } => {
+                Message::Read { token, value, attempt } => {
                     let (value, version) = actors.storage.read(token, value);
-                    context.send(Node::Storage, from, Message::Value { value, version });
+                    context.send(Node::Storage, from, Message::Value { attempt, value, version });
                 }
                 Message::Write(write) => actors.write(write, context),
                 Message::Request { .. }

@@ -318,9 +318,9 @@ impl Client {
                 let lock_event = self.protocol.on_message(server, message, &self.clock, context);
                 self.on_lock_event(lock_event, context);
             }
-            // A client that gave up meanwhile does not begin its work any more.
-            Input::Message { message: Message::Value { value, version }, .. }
-                if self.phase == Phase::Reading =>
+            // A client that gave up meanwhile has no use for the answer, even in its next attempt.
+            Input::Message { message: Message::Value { attempt, value, version }, .. }
+                if self.phase == Phase::Reading && attempt == context.attempts[self.id.index()] =>
             {
                 self.base = version;
                 context.emit(Node::Client(self.id), EventKind::Read { value, version });

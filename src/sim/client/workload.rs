@@ -88,7 +88,8 @@ impl Client {
     pub(super) fn read(&self, context: &mut Context) {
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
         let token = token.filter(|_| context.setup.params().fence_reads);
-        context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value });
+        let attempt = context.attempts[self.id.index()];
+        context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
     }
 
     pub(super) fn finish_work(&mut self, context: &mut Context) {

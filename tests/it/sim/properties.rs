@@ -273,7 +273,10 @@ proptest! {
         let trace = Trace::of(setup);
         let lines = words::log(&trace);
         let faults = setup.faults().len();
-        let most = 60 * usize::from(setup.params().clients) + 10 * faults;
+        // In each further attempt, every server sets a key and ends it.
+        let restarts = trace.events.iter().filter(|it| it.kind == EventKind::StartedOver).count();
+        let keys = 2 * restarts * usize::from(setup.servers());
+        let most = 60 * usize::from(setup.params().clients) + 10 * faults + keys;
         prop_assert!(lines.len() <= most, "{} lines", lines.len());
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));

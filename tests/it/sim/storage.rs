@@ -5,8 +5,8 @@ use crate::support::{
     with_tokens, with_values, writes,
 };
 use lock_simulator::sim::{
-    EventKind, FaultKind, OutcomeClass, Params, Policy, Refusal, Scenario, ServiceKind, Setup,
-    Token, Trace, Version,
+    EventKind, FaultKind, Judge, Observer as _, OutcomeClass, Params, Policy, Refusal, RenewMode,
+    Scenario, ServiceKind, Setup, Token, Trace, Version,
 };
 use proptest::prelude::*;
 
@@ -25,6 +25,16 @@ fn tokens_may_repeat(setup: &Setup) -> bool {
     };
     setup.params().service == ServiceKind::Redis
         && setup.faults().iter().any(|fault| forgets(fault.kind))
+}
+
+/// Whether a careless renewal sets an expired key again. The newer holder then has the older token.
+fn revives_key(trace: &Trace) -> bool {
+    let (params, mut judge) = (trace.setup.params(), Judge::default());
+    (params.service, params.extend) == (ServiceKind::Redis, RenewMode::Naive)
+        && trace.events.iter().any(|event| {
+            judge.observe(*event);
+            matches!(event.kind, EventKind::Granted { client, .. } if judge.believes(client))
+        })
 }
 
 proptest! {
@@ -46,7 +56,8 @@ proptest! {
             if let Some(fenced) = with(setup, Policy::Fencing, mark)
                 && !tokens_may_repeat(&fenced)
             {
-                prop_assert_eq!(Trace::of(fenced).outcome.overwritten, 0);
+                let trace = Trace::of(fenced);
+prop_assert!(trace.outcome.overwritten == 0 || revives_key(&trace));
             }
         }
     }
@@ -197,4 +208,15 @@ fn a_redis_that_lives_on_beside_its_successor_can_repeat_a_token() {
         "service=redis&token=incr&storage=fencing&mark=on&scenario=custom&faults=split:A:acquired:5",
     );
     assert_eq!((trace.outcome.lost_updates, trace.outcome.is_guarded), (1, false));
+}
+
+#[test]
+fn a_new_attempt_does_not_take_the_late_answer_to_an_earlier_read() {
+    for check in ["storage=fencing&mark=on", "service=redis&storage=value"] {
+        let link = format!(
+            "{check}&renew=off&obey=on&again=on&scenario=custom&faults=delay:storage-A:0:8"
+        );
+        let outcome = linked(&link).outcome;
+        assert_eq!((outcome.accepted, outcome.lost_updates), (2, 0), "{link}");
+    }
 }

@@ -1,6 +1,6 @@
 //! Sentences about the lock service.
 
-use super::StepWriter;
+use super::{StepWriter, in_all};
 use crate::show::words::names::{
     actor_name, exact, grouped, instant, list, server_name, too_early,
 };
@@ -115,7 +115,13 @@ impl StepWriter<'_> {
                 format!("{service} has nothing to take back. {client}’s lock was gone already.")
             }
             EventKind::Prolonged { client, by } => {
-                format!("{by} renews the key without looking whose it is. It is {client}’s.")
+                let (before, after) = self.trace.events.split_at(index);
+                let is_same = |other: &&Event| other.kind == event.kind;
+                if before.iter().rfind(is_same).is_some() {
+                    return None;
+                }
+                let times = in_all(after.iter().filter(is_same).count());
+                format!("{by} renews the key without looking whose it is. It is {client}’s.{times}")
             }
             EventKind::KeySet { client, .. } if self.comes_to_nothing(index, client) => {
                 return None;
