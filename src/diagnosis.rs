@@ -109,7 +109,7 @@ pub enum Cause {
 }
 
 impl Cause {
-    fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         matches!(self, Cause::Fault(_))
     }
 

@@ -58,10 +58,13 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: site
+      # setup-node passes the token on only if it is told the registry.
+      - id: registry
+        run: echo "url=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-          registry-url: https://registry.npmjs.org
+          registry-url: ${{ steps.registry.outputs.url }}
       - run: tar --extract --file site.tar.gz ./lock-simulator.tgz
       - run: npm publish ./lock-simulator.tgz --access public --provenance
         env:

@@ -186,7 +186,8 @@ impl Report {
         let witness = worst.with(demand.disruption, demand.length);
         let mut own = Limits::of(lock, params.starts, freeze);
         // The reader's own run is evidence too.
-        let run_has_loss = loss::is_in(&Outcome::of(*setup));
+        let outcome = Outcome::of(*setup);
+        let run_has_loss = loss::is_in(&outcome);
         let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
         if is_freeze && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound) && run_has_loss {
             own.loss = Loss::ByOwnFreeze(params);
@@ -197,7 +198,7 @@ impl Report {
             (advice.is_none() && library.is_none()).then(|| demand.shortest(renewing)).flatten();
         Report {
             is_worse_for_run: advice
-                .is_some_and(|it| class(it.applied(*setup.params())) < class(*setup.params())),
+                .is_some_and(|it| class(it.applied(*setup.params())) < outcome.class()),
             freeze,
             own,
             lease: Limit { length: advice.map(|it| it.lease).ok_or(NoLimit::Impossible), witness },

@@ -17,7 +17,7 @@ pub fn clauses(run: &Run, causes: &[Cause]) -> String {
     };
     // Such a fault strikes only once the other causes are gone.
     let is_masked = |cause: &&Cause| {
-        matches!(cause, Cause::Fault(_))
+        cause.is_fault()
             && causes.len() > 1
             && Trace::of(without(run.setup(), &[**cause])).events == run.trace.events
     };

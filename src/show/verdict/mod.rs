@@ -94,12 +94,7 @@ fn dead_before_overlap(run: &Run, victims: &[ClientId]) -> Option<ClientId> {
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     let who = clients(victims);
     match harm {
-        Harm::LostUpdate => {
-            let restored = restored(run, victims);
-            let gone: Vec<ClientId> =
-                victims.iter().copied().filter(|it| !restored.contains(it)).collect();
-            format!("{} is lost.", data_of(&gone))
-        }
+        Harm::LostUpdate => format!("{} is lost.", data_of(&gone_and_restored(run, victims).0)),
         Harm::LeaseOverlap if let Some(dead) = dead_before_overlap(run, victims) => {
             format!("The lock passed on early, but {dead} had crashed.")
         }
@@ -142,13 +137,13 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     }
 }
 
-/// The victims whose line a later write brought back, at the cost of somebody else's.
-fn restored(run: &Run, victims: &[ClientId]) -> Vec<ClientId> {
+/// The victims whose line stays lost, and those whose line a later write brought back at their cost.
+fn gone_and_restored(run: &Run, victims: &[ClientId]) -> (Vec<ClientId>, Vec<ClientId>) {
     // A leader has many lines in the file, so its name there proves nothing.
-    let Some(last) = run.saved.last().filter(|_| !run.repeats()) else { return Vec::new() };
-    let (back, gone): (Vec<ClientId>, Vec<ClientId>) =
-        victims.iter().partition(|it| last.parts.contains(it));
-    if gone.is_empty() { Vec::new() } else { back }
+    let last = run.saved.last().filter(|_| !run.repeats());
+    let (gone, restored): (Vec<ClientId>, Vec<ClientId>) =
+        victims.iter().partition(|it| last.is_none_or(|last| !last.parts.contains(it)));
+    if gone.is_empty() { (victims.to_vec(), Vec::new()) } else { (gone, restored) }
 }
 
 /// "A’s data", at the beginning of a sentence.
@@ -174,7 +169,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         why += &format!(" on a lease of {}", seconds(run.setup().granted_lease()));
     }
     match harm {
-        Harm::LostUpdate => match restored(run, victims).as_slice() {
+        Harm::LostUpdate => match gone_and_restored(run, victims).1.as_slice() {
             [] => loss(run, causes, why),
             back => format!(
                 "{} {} was overwritten too, but came back with a later write.",

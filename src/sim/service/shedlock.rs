@@ -5,9 +5,9 @@
 //! - A client takes the row if `lock_until` has passed, and sets it to now plus `lockAtMostFor`
 //!   (`lease`). Both go by the client's wall clock, or with `usingDbTime()` by the database's.
 //!   Nothing deletes the row. Here the lock counts as ended once every client would find it free.
-//! - A release sets `lock_until` to now, or to the end of `lockAtLeastFor` (`hold`) if that is
-//!   later. It is tried once. It compares `locked_by`, by default the host name, so two processes
-//!   on one host can free each other's lock (ShedLock#317; here `release=naive`).
+//! - A released row is free at once, unless `lockAtLeastFor` (`hold`) is still running. The release
+//!   is tried once, and checks only `locked_by`. By default that is the host name, which does not
+//!   tell processes on the same machine apart (ShedLock#317; here `release=naive`).
 //! - Nothing renews the lock, except `KeepAliveLockProvider` after half the time (`renew=on`).
 //! - ShedLock tries once and never waits. In other workloads, the program calls it in a loop.
 //! - An asynchronous replica can lack the last change of the row.

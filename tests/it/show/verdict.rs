@@ -365,21 +365,27 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
 
 #[test]
 fn a_verdict_does_not_play_down_a_lapsed_lease_a_slow_write_or_a_long_lock() {
-    for (link, words) in [
-        ("service=chubby&work=40&faults=outage:service:1:30", "A’s lease ran out"),
-        ("service=consul&lease=15&work=40&faults=outage:service:5:30", "A’s lease ran out"),
-        ("faults=pause:A:work:1,delay:A-storage:write:9", "The slow write came"),
-        ("library=shedlock&lease=30m&work=20m&every=60", "No other job starts for 20 min."),
-        ("library=shedlock&lease=30m&hold=20m&every=60", "the minimum hold was 20 min"),
-    ] {
-        let said = said(&linked(&format!("scenario=custom&{link}")));
-        assert!(said.contains(words), "{link}: {said}");
-    }
+    assert_says(&[
+        ("scenario=custom&service=chubby&work=40&faults=outage:service:1:30", "A’s lease ran out"),
+        (
+            "scenario=custom&service=consul&lease=15&work=40&faults=outage:service:5:30",
+            "A’s lease ran out",
+        ),
+        ("scenario=custom&faults=pause:A:work:1,delay:A-storage:write:9", "The slow write came"),
+        (
+            "scenario=custom&library=shedlock&lease=30m&work=20m&every=60",
+            "No other job starts for 20 min.",
+        ),
+        (
+            "scenario=custom&library=shedlock&lease=30m&hold=20m&every=60",
+            "the minimum hold was 20 min",
+        ),
+    ]);
 }
 
 #[test]
 fn a_verdict_counts_its_faults_and_its_victims_rightly() {
-    for (link, words) in [
+    assert_says(&[
         ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "A froze for 8 s"),
         ("scenario=custom&work=20&faults=pause:A:1:8,cut:A-service:1:8", "A froze for 8 s"),
         ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "A froze for 8 s twice"),
@@ -387,8 +393,5 @@ fn a_verdict_counts_its_faults_and_its_victims_rightly() {
         ("clients=3&work=4", "B’s data was overwritten too, but came back"),
         ("library=client-go", "No work for 8 s."),
         ("service=shedlock&scenario=clock-jump&dbtime=on", "The database’s clock jumped"),
-    ] {
-        let said = said(&linked(link));
-        assert!(said.contains(words), "{link}: {said}");
-    }
+    ]);
 }

@@ -57,7 +57,7 @@ proptest! {
                 && !tokens_may_repeat(&fenced)
             {
                 let trace = Trace::of(fenced);
-prop_assert!(trace.outcome.overwritten == 0 || revives_key(&trace));
+                prop_assert!(trace.outcome.overwritten == 0 || revives_key(&trace));
             }
         }
     }
