@@ -8,6 +8,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { after, before, describe, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { Builder, By, Key, until } from "selenium-webdriver";
 import { serve } from "./server.mjs";
 
@@ -16,6 +17,9 @@ function miniBrowser() {
   const paths = readdirSync("/usr/lib").map((folder) => `/usr/lib/${folder}/webkit2gtk-4.1/MiniBrowser`);
   return paths.find(existsSync);
 }
+
+/** Both browsers get the tests' own wide font, and none of the machine. */
+const FONTCONFIG_FILE = fileURLToPath(new URL("fonts/wide.conf", import.meta.url));
 
 const engines = {
   firefox: {
@@ -46,7 +50,7 @@ let port = 4_450;
 for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
   describe(name, () => {
     const { driver, capabilities } = engines[name];
-    const server = spawn(driver, [`--port=${++port}`], { stdio: "ignore" });
+    const server = spawn(driver, [`--port=${++port}`], { stdio: "ignore", env: { ...process.env, FONTCONFIG_FILE } });
     const url = `http://127.0.0.1:${port}`;
     let page;
 

@@ -84,8 +84,7 @@ fn chromium(sh: &Shell) -> Result<PathBuf> {
         cfg!(target_os = "linux"),
         Missing("install Chrome or Chromium, or set CHROMIUM to its path.".into())
     );
-    let fonts = ("fonts-dejavu-core", "/usr/share/fonts/truetype/dejavu");
-    packages::require(sh, &[("chromium", "chromium"), fonts])?;
+    packages::require(sh, &[("chromium", "chromium")])?;
     Ok(which("chromium")?)
 }
 

@@ -4,6 +4,7 @@ import usual from "../playwright.config";
 export default {
   ...usual,
   testDir: ".",
+  projects: undefined,
   workers: 1,
   timeout: 0,
   expect: { timeout: 20_000 },

@@ -210,7 +210,7 @@ test("a height that is no number changes nothing, and others are kept between 10
 });
 
 for (const width of [700, 360]) {
-  test(`in a place of ${width} px, nothing moves when a figure loads, or when it starts`, async ({ page, baseURL }) => {
+  test(`in a place of ${width} px, nothing moves when a figure loads, or when it starts`, { tag: "@layout" }, async ({ page, baseURL }) => {
     const come = await holdBack(page, PACK);
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator style="width: ${width}px"></lock-simulator><p>After.</p>`);
     const figure = new Figure(page);

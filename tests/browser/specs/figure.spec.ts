@@ -33,7 +33,7 @@ test("a usual run is a picture until somebody touches it, and then stays where i
 });
 
 for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
-  test(`usual runs are at most 420 px high in ${width} px (or 440 where it is very narrow), as a picture and after it`, async ({ page }) => {
+  test(`usual runs are at most 420 px high in ${width} px (or 440 where it is very narrow), as a picture and after it`, { tag: "@layout" }, async ({ page }) => {
     await page.setViewportSize({ width, height: 700 });
     const height = () => page.evaluate(() => Math.ceil(document.documentElement.getBoundingClientRect().height));
     for (const run of ["", "storage=fencing", "service=redlock&scenario=clock-jump", "quiz=stored", "service=redis&quiz=holder"]) {

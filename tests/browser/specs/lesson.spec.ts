@@ -33,7 +33,7 @@ test("the next button does what it says, and leads on from run to run", async ({
   await expect(page.getByText("part 1 of 9")).toBeVisible();
 });
 
-test("the picture stays in view at the last step, and the tabs fit one row of a phone", async ({ page }) => {
+test("the picture stays in view at the last step, and the tabs fit one row of a phone", { tag: "@layout" }, async ({ page }) => {
   for (const size of [{ width: 1280, height: 720 }, { width: 390, height: 844 }]) {
     await page.setViewportSize(size);
     await open(page);
@@ -98,7 +98,7 @@ test("keys turn slides from moment to moment, on to the next run, and back", asy
   expect(heard).toEqual([]);
 });
 
-test("on every slide at 1920 x 1080 the picture takes half of the screen, and no text is below 24 px", async ({ page }) => {
+test("on every slide at 1920 x 1080 the picture takes half of the screen, and no text is below 24 px", { tag: "@layout" }, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 1920, height: 1080 });
   await page.addInitScript(() => {
@@ -130,7 +130,7 @@ test("on every slide at 1920 x 1080 the picture takes half of the screen, and no
   expect(slides).toBeGreaterThan(60);
 });
 
-test("the caption of a slide stays in view below the highest picture", async ({ page }) => {
+test("the caption of a slide stays in view below the highest picture", { tag: "@layout" }, async ({ page }) => {
   await page.setViewportSize({ width: 1920, height: 1080 });
   await open(page, "present=on&service=redlock&nodes=7&clients=5&scenario=clock-jump");
   await expect(says(page)).toBeInViewport({ ratio: 1 });

@@ -182,7 +182,7 @@ for (const colorScheme of ["light", "dark"] as const) {
   });
 }
 
-test("with everything open, nothing sticks out at any width", async ({ page }) => {
+test("with everything open, nothing sticks out at any width", { tag: "@layout" }, async ({ page }) => {
   test.slow();
   for (const width of [320, 768, 1280, 1920]) {
     await page.setViewportSize({ width, height: 800 });

@@ -11,7 +11,7 @@ for (const { width, height } of [
   { width: 390, height: 844 },
   { width: 1280, height: 720 },
 ]) {
-  test(`sentence, picture, verdict and next button are on the first screen at ${width} x ${height}`, async ({ page }) => {
+  test(`sentence, picture, verdict and next button are on the first screen at ${width} x ${height}`, { tag: "@layout" }, async ({ page }) => {
     const heard = complaints(page);
     await page.setViewportSize({ width, height });
     await open(page);
@@ -404,7 +404,7 @@ for (const colorScheme of ["light", "dark"] as const) {
   });
 }
 
-test("the page does not scroll sideways", async ({ page }) => {
+test("the page does not scroll sideways", { tag: "@layout" }, async ({ page }) => {
   for (const width of [320, 360, 768, 1280, 1920]) {
     await page.setViewportSize({ width, height: 800 });
     await open(page, "service=redlock&scenario=clock-jump&clients=5");

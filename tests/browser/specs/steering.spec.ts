@@ -134,7 +134,7 @@ test("five usual figures cost at most 60 kB", async ({ page, baseURL }) => {
 });
 
 for (const [run, freedom] of [["", "everything"], ["service=zookeeper&scenario=check-pause&storage=fencing", "the whole sentence"], ["clients=4&check=on", "the numbers"]]) {
-  test(`the snippet has room for “${run}” where readers can change ${freedom}`, async ({ page, baseURL }) => {
+  test(`the snippet has room for “${run}” where readers can change ${freedom}`, { tag: "@layout" }, async ({ page, baseURL }) => {
     const snippet = await openShare(page, run, { "Readers can change": freedom });
     await openHost(page, baseURL!, snippet);
     const figure = new Figure(page);

@@ -54,7 +54,7 @@ test("a question about a scheduled job asks for its e-mail", async ({ page }) =>
   expect(await axe(page, "#simulator")).toEqual([]);
 });
 
-test("no scenario makes the sentence wider than a small phone", async ({ page }) => {
+test("no scenario makes the sentence wider than a small phone", { tag: "@layout" }, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 320, height: 640 });
   for (const service of ["etcd", "postgres"]) {
