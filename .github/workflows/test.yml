@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
-  # Advisories come without a commit.
+  # Advisories come without a commit, and the properties get new inputs.
   schedule:
     - cron: "17 4 * * 1"
 
@@ -23,6 +23,8 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
+      - if: github.event_name == 'schedule'
+        run: echo "PROPTEST_RNG_SEED=$GITHUB_RUN_ID" | tee --append "$GITHUB_ENV"
       - run: cargo xtask test --quick
 
   dependencies:

@@ -1,5 +1,7 @@
 //! The model and its limits, held against the recorded runs of real clients.
 
+use std::collections::BTreeSet;
+
 use lock_simulator::conformance::clients::{
     Action, Case, Measurement, Prediction, Timeline, tolerance,
 };
@@ -33,6 +35,26 @@ fn a_case_has_an_explanation_exactly_if_a_run_differs_from_the_model() {
     let cases = cases();
     let wrong: Vec<_> = cases.iter().filter(is_wrong).map(|it| (&it.title, &it.query)).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+/// An explanation is about certain runs and certain times. It excuses no other difference.
+#[test]
+fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() {
+    let mut lines = Vec::new();
+    for case in cases() {
+        let model = Prediction::of(&setup(&case.query), case.seconds);
+        for (number, run) in (1..).zip(&case.runs).filter(|(_, run)| !model.agrees_with(run)) {
+            let real = run.timeline.as_ref().expect("no recorded run has failed");
+            let all = model.timelines.iter().chain([real]).flat_map(Timeline::milestones);
+            lines.push(format!("{}, run {number}", case.query));
+            for milestone @ (client, action) in all.collect::<BTreeSet<_>>() {
+                let times = || model.timelines.iter().filter_map(|it| it.time(milestone));
+                let (real, model) = (real.time(milestone), times().min().zip(times().max()));
+                lines.push(format!("  {client} {action}: real {real:?}, model {model:?}"));
+            }
+        }
+    }
+    insta::assert_snapshot!("known_differences", lines.join("\n"));
 }
 
 #[test]

@@ -5,8 +5,8 @@ use lock_simulator::explore::search::{Bounds, Search, Violation};
 use lock_simulator::link::Query;
 use lock_simulator::link::library::refusal;
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, OutcomeClass, Params,
-    ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, FaultList, OutcomeClass, Params,
+    ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload, World,
 };
 use proptest::prelude::any;
 
@@ -149,7 +149,7 @@ fn where_no_lease_fits_renewal_is_offered() {
 }
 
 #[test]
-fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
+fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
     for setup in locks() {
         let report = Report::of(&setup);
         let own = report.own.freeze.length.map(|longest| (setup, longest));
@@ -167,6 +167,34 @@ fn no_freeze_within_a_limit_costs_the_lock_at_any_start() {
 }
 
 #[test]
+fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
+    let mut tried = 0;
+    for setup in search_bases().take(150) {
+        let Ok(length) = Report::of(&setup).own.freeze.length else { continue };
+        let gap = millis(1) + setup.params().jitter;
+        for second in [B, A] {
+            let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
+            let lock =
+                Params { clients: 2, starts, faults: FaultList::default(), ..*setup.params() };
+            let mut world = World::new(run(lock).setup);
+            while let Some(at) = world.next_at() {
+                let freeze =
+                    Fault { start: Start::At(at), kind: FaultKind::Pause { client: A, length } };
+                let mut trace = run(Params { faults: [freeze].iter().collect(), ..lock });
+                // A waiter that is turned away has no lock to lose.
+                let is_refusal =
+                    |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
+                trace.events.retain(|event| second == B || !is_refusal(event.kind));
+                assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+                tried += 1;
+                while world.next_at() == Some(at) && world.step(&mut ()) {}
+            }
+        }
+    }
+    assert!(tried > 3_000, "only {tried} starts were tried");
+}
+
+#[test]
 fn no_wait_after_a_crash_is_longer_than_its_limit() {
     for setup in locks() {
         let limits = Report::of(&setup).own;
@@ -180,20 +208,19 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
     for setup in sample(any_setups()).take(600) {
         let (report, link) = (Report::of(&setup), link(&setup));
         let is_met = report.is_met_by(&report.own);
-        let Report { freeze, own, lease, fitting, advice, .. } = report;
-        assert!(fitting.is_none_or(|limits| limits.survives(freeze)), "{link}");
-        match is_met {
-            _ if !setup.params().has_lease() => assert!(lease.length.is_err(), "{link}"),
-            // The advice also has to make the library start.
-            _ if refusal(setup.params()).is_some() => {}
-            // The lease also has to cover the minimum hold.
-            true if advice.is_some_and(|it| it.applied(*setup.params()).hold > own.lease) => {}
-            // The reader's deadline was too short, and not the lease.
-            false if advice.is_some_and(|it| it.deadline.is_some()) => {}
-            true => {
-                assert!(lease.length.is_ok_and(|it| it <= own.lease.round_up(seconds(1))), "{link}")
-            }
-            false => assert!(lease.length.ok().is_none_or(|it| it > own.lease), "{link}"),
+        let fits = |limits| report.is_met_by(limits);
+        assert!(report.fitting.as_ref().is_none_or(fits), "{link}");
+        let Report { freeze, own, lease, advice, .. } = report;
+        let advised = advice.map(|it| it.applied(*setup.params()));
+        assert_eq!(advised.as_ref().and_then(refusal), None, "{link}");
+        if !setup.params().has_lease() {
+            assert!(lease.length.is_err(), "{link}");
+        } else if is_met && refusal(setup.params()).is_none() {
+            // Only the minimum hold can make the lease longer than one that fits.
+            let enough = own.lease.max(advised.map_or(Duration::ZERO, |it| it.hold));
+            assert!(lease.length.is_ok_and(|it| it <= enough.round_up(seconds(1))), "{link}");
+        } else if let Some(advice) = advice.filter(|_| !is_met) {
+            assert!(advice.lease > own.lease || advice.deadline.is_some(), "{link}");
         }
         assert!(
             own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),

@@ -1,10 +1,14 @@
 //! Compares the search with trying all schedules one by one.
 
 use crate::support::schedules::{Tried, size, try_all};
-use crate::support::{any_setups, link, linked, sample, search_bases};
-use lock_simulator::explore::search::{Bounds, Kinds, Search, SearchAnswer, Violation, base};
+use crate::support::{A, any_setups, link, linked, sample, search_bases};
+use lock_simulator::explore::search::{
+    Bounds, Kinds, Scope, Search, SearchAnswer, Violation, base,
+};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{EventKind, Outcome, Params, Setup, Trace};
+use lock_simulator::sim::{
+    Anchor, Duration, EventKind, Fault, FaultKind, Outcome, Params, Setup, Start, Trace, World,
+};
 
 /// A run with few steps.
 fn small(link: &str) -> Params {
@@ -122,14 +126,27 @@ fn a_search_counts_as_many_schedules_as_there_are() {
     }
 }
 
+/// How many steps a run takes with the longest freeze of A, or without one. The search has no say.
+fn most_steps(setup: &Setup) -> usize {
+    let length = Scope::new(setup, Bounds::default()).longest();
+    let freeze = Fault {
+        start: Start::After { client: A, anchor: Anchor::Work, offset: Duration::ZERO },
+        kind: FaultKind::Pause { client: A, length },
+    };
+    let mut frozen = *setup.params();
+    frozen.faults.push(freeze);
+    let steps = |params| {
+        let mut world = World::new(Setup::new(params).expect("A can freeze"));
+        (0..).take_while(|_| world.step(&mut ())).count()
+    };
+    steps(*setup.params()).max(steps(frozen))
+}
+
 #[test]
 fn the_search_agrees_with_brute_force_with_every_key() {
     // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
     // The model checker covers such runs.
-    let is_small = |setup: &Setup| {
-        let bounds = |&violation| Bounds { violation, max_faults: 1, kinds: Kinds::ALL };
-        Violation::ALL.iter().all(|it| !Search::new(setup, bounds(it)).advance(1_500_000))
-    };
+    let is_small = |setup: &Setup| most_steps(setup) <= 400;
     for setup in search_bases().filter(is_small).take(40) {
         assert_agree_on(*setup.params(), Kinds::ALL, 1);
     }

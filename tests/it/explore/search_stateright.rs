@@ -17,6 +17,11 @@ fn assert_agree(setup: Setup, bounds: Bounds) -> Checked {
     checked
 }
 
+/// What can go wrong in the workload of a setup.
+fn possible_in(setup: &Setup) -> Vec<Violation> {
+    Violation::ALL.iter().copied().filter(|it| it.applies_to(setup.params().workload)).collect()
+}
+
 fn linked(link: &str) -> Setup {
     let (query, notices) = Query::parse(&["scenario=custom&", link].concat());
     assert_eq!(notices, [], "{link}");
@@ -45,7 +50,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         };
         let setup =
             Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
-        for bad in Violation::ALL.iter().copied() {
+        for bad in possible_in(&setup) {
             assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
@@ -62,7 +67,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
     ] {
         let kinds = Kinds::read(kinds, '.').expect("these are kinds");
-        for bad in Violation::ALL.iter().copied() {
+        for bad in possible_in(&linked(link)) {
             assert_agree(linked(link), Bounds { violation: bad, max_faults: 2, kinds });
         }
     }
@@ -83,7 +88,24 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (setup, &bad) in search_bases().take(25).zip(Violation::ALL.iter().cycle()) {
+    for (number, setup) in search_bases().take(25).enumerate() {
+        let possible = possible_in(&setup);
+        let bad = possible[number % possible.len()];
         assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
+    }
+}
+
+#[test]
+fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
+    for link in [
+        "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
+        "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
+        "workload=leader&lease=2&work=1&deadline=1&latency=0",
+        "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
+    ] {
+        let setup = linked(link);
+        for bad in possible_in(&setup) {
+            assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
+        }
     }
 }

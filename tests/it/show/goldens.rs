@@ -3,7 +3,7 @@
 
 use std::fmt::Write as _;
 
-use crate::support::{run, seconds, with_tokens, with_values};
+use crate::support::{linked, run, seconds, with_tokens, with_values};
 use lock_simulator::show::{Scene, words};
 use lock_simulator::sim::{Params, Policy, Scenario, SequencerCheck, ServiceKind, Trace};
 use serde_json::{Value, json};
@@ -87,4 +87,22 @@ fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
     let (storage, sequencer) = (Policy::Fencing, SequencerCheck::Checked);
     let params = Params { storage, sequencer, ..params };
     assert_golden_named("chubby-pause-fencing-lockdelay-10-checked", params);
+}
+
+#[test]
+fn scheduled_jobs_and_leaders_match_their_snapshots() {
+    for (name, link) in [
+        ("job-redis-late", "service=redis&workload=cron&scenario=late&lease=30&pause=2"),
+        ("job-redis-crash", "service=redis&workload=cron&scenario=crash&lease=90"),
+        ("job-etcd-idempotent", "workload=cron&scenario=late&pause=2&storage=idempotent"),
+        ("job-shedlock-hold", "library=shedlock&scenario=late&pause=2&hold=30"),
+        ("job-postgres-hang", "service=postgres&workload=cron&scenario=hang"),
+        ("leader-kubernetes-outage", "library=client-go&scenario=outage&pause=14&work=4"),
+        ("leader-kubernetes-stop", "library=client-go&scenario=stop&work=4"),
+        ("leader-etcd-pause-fencing", "workload=leader&work=2&storage=fencing"),
+        ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
+        ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
+    ] {
+        assert_golden_named(name, *linked(link).setup.params());
+    }
 }

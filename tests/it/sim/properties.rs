@@ -4,7 +4,8 @@ use crate::support::{custom_setups, linked, said, seconds, setups};
 use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
-    Outcome, OutcomeClass, ServiceKind, Setup, SpanKind, Start, Time, Trace, World,
+    Outcome, OutcomeClass, Params, ServiceKind, Setup, SpanKind, Start, Time, Trace, Version,
+    World,
 };
 use proptest::prelude::*;
 
@@ -174,10 +175,9 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_obeys_writes_only_within_its_promise(setup in any_setups()) {
-        if !setup.params().abort_on_lease_loss || !setup.params().check {
-            return Ok(());
-        }
+    fn a_client_that_obeys_and_checks_writes_only_within_its_promise(setup in any_setups()) {
+        let careful = Params { abort_on_lease_loss: true, check: true, ..*setup.params() };
+        let setup = Setup::new(careful).expect("any client can be careful");
         let mut judge = Judge::default();
         let mut is_misled = [false; ClientId::MOST];
         let mut paused_after_check = [false; ClientId::MOST];
@@ -258,7 +258,16 @@ proptest! {
         prop_assert!(outcome.overwritten <= outcome.late_accepted);
         prop_assert_eq!(outcome.late_rejected + outcome.conflicts, outcome.rejected);
         prop_assert_eq!(outcome.stored.is_some(), outcome.accepted > 0);
-        prop_assert_eq!(outcome.lost_updates > 0, outcome.class() == OutcomeClass::Corrupted);
+        // Each write saves the lines that its client has read, and one more.
+        let mut lines = vec![(Version::default(), 0)];
+        for event in &trace.events {
+            if let EventKind::WriteAccepted { write, version } = event.kind {
+                let read = lines.iter().find(|(it, _)| *it == write.base).expect("it was stored");
+                lines.push((version, read.1 + 1));
+            }
+        }
+        let has_every_line = lines.last().is_some_and(|(_, count)| *count == outcome.accepted);
+        prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_line);
         // A late writer that has read the newest data loses nothing, but the run is not safe.
         prop_assert!(outcome.overwritten == 0 || outcome.class() != OutcomeClass::Safe);
     }
@@ -290,6 +299,11 @@ proptest! {
             }
         }
     }
+}
+
+#[test]
+fn the_properties_have_a_seed_that_can_be_given_again() {
+    assert_ne!(ProptestConfig::default().rng_seed, proptest::test_runner::RngSeed::Random);
 }
 
 #[test]
