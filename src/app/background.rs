@@ -22,11 +22,6 @@ pub trait Task: 'static {
     /// Starts with an input.
     fn begin(input: &Self::Input) -> Self;
 
-    /// Reuses the results so far for a new input. Returns false if they are of no use for it.
-    fn reuse_for(&mut self, _input: &Self::Input) -> bool {
-        false
-    }
-
     /// Goes on for about so many steps of runs. Whether there is more to do.
     fn advance(&mut self, steps: u64) -> bool;
 
@@ -52,7 +47,7 @@ pub struct Background<J: Task> {
     /// How far it is.
     pub state: RwSignal<TaskState>,
     /// Rises whenever more is known.
-    pub revision: RwSignal<u32>,
+    revision: RwSignal<u32>,
     /// Whether the results are for an earlier input.
     pub is_stale: RwSignal<bool>,
     input: Signal<Option<J::Input>>,
@@ -127,7 +122,7 @@ impl<J: Task> Background<J> {
     pub fn resume(self) {
         self.suspend();
         match self.input.get_untracked() {
-            Some(input) if self.reuse_for(&input) == Some(true) => {
+            Some(input) if self.is_about(&input) == Some(true) => {
                 self.report_progress();
                 self.proceed();
             }
@@ -138,7 +133,7 @@ impl<J: Task> Background<J> {
     /// Computes the result for an input, unless it is known already.
     fn run(self, input: &J::Input) {
         self.suspend();
-        let settled = match self.reuse_for(input) {
+        let settled = match self.is_about(input) {
             Some(true) if self.state.get_untracked() == TaskState::Stopped => {
                 return self.publish();
             }
@@ -151,18 +146,10 @@ impl<J: Task> Background<J> {
     }
 
     /// Whether the task, if there is one, is about what is wanted now.
-    fn reuse_for(self, input: &J::Input) -> Option<bool> {
-        let turned = self.task.try_update_value(|task| {
-            let (task, topic) = task.as_mut()?;
-            let is_about_it = topic == input || task.reuse_for(input);
-            if is_about_it {
-                topic.clone_from(input);
-            }
-            Some(is_about_it)
-        });
-        let turned = turned.flatten();
-        self.is_stale.set(turned == Some(false));
-        turned
+    fn is_about(self, input: &J::Input) -> Option<bool> {
+        let is_same = self.task.with_value(|task| task.as_ref().map(|(_, topic)| topic == input));
+        self.is_stale.set(is_same == Some(false));
+        is_same
     }
 
     fn begin(self) {
@@ -213,26 +200,6 @@ impl<J: Task> Background<J> {
     fn publish(self) {
         self.looked.set_value(now());
         self.revision.update(|revision| *revision += 1);
-    }
-}
-
-/// How far a task is, while that takes a while, and a button to stop it or to go on.
-#[component]
-pub fn Progress<J: Task>(work: Background<J>, label: &'static str) -> impl IntoView {
-    let state = work.state;
-    let is_stopped = Memo::new(move |_| state.get() == TaskState::Stopped);
-    let is_running = Memo::new(move |_| matches!(state.get(), TaskState::Running(_)));
-    let press = move |_| if is_stopped.get_untracked() { work.resume() } else { work.stop() };
-    view! {
-        <Show when=move || is_running.get() || is_stopped.get()>
-            <button class="txt line" on:click=press>
-                {move || if is_stopped.get() { "Go on" } else { "Stop" }}
-            </button>
-        </Show>
-        <Show when=move || is_running.get()>
-            <Bar state label />
-        </Show>
-        <Show when=move || is_stopped.get()>"Stopped. What is shown is not final."</Show>
     }
 }
 

@@ -73,16 +73,6 @@ pub fn theme() -> Signal<Theme> {
     Signal::derive(move || if is_dark.get() { Theme::Dark } else { Theme::Light })
 }
 
-/// Paints shapes as sharp as the screen is, on a canvas of some width and height in pixels.
-pub fn paint(
-    canvas: &web_sys::HtmlCanvasElement,
-    size: (f64, f64),
-    shapes: &[Shape],
-    theme: Theme,
-) {
-    paint_scaled(canvas, size, shapes, theme, window().device_pixel_ratio());
-}
-
 /// The same, with `ratio` pixels of the canvas for each CSS pixel.
 pub fn paint_scaled(
     canvas: &web_sys::HtmlCanvasElement,

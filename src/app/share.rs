@@ -27,18 +27,16 @@ enum File {
     Poster,
     Json,
     Log,
-    ShiViz,
 }
 
 impl File {
     /// Each with the words on its button and the ending of its name.
-    const ALL: [(File, &str, &str); 6] = [
+    const ALL: [(File, &str, &str); 5] = [
         (File::Png, "Picture (PNG)", "png"),
         (File::Svg, "Picture (SVG)", "svg"),
         (File::Poster, "Picture with steps (SVG)", "steps.svg"),
         (File::Json, "All events (JSON)", "json"),
         (File::Log, "Steps (text)", "txt"),
-        (File::ShiViz, "For ShiViz", "shiviz.log"),
     ];
 
     /// Makes the file. Its error says why there is none.
@@ -53,7 +51,6 @@ impl File {
             }
             File::Json => (export::json(trace, &query.print()), "application/json"),
             File::Log => (export::log(&query, link), "text/plain;charset=utf-8"),
-            File::ShiViz => (export::shiviz(trace), "text/plain;charset=utf-8"),
         };
         blob(text.as_bytes(), kind)
     }

@@ -146,7 +146,9 @@ fn parse_link(link: &str) -> Result<Query, String> {
     if let Some(rule) = library::refusal(query.setup().params()) {
         eprintln!("notice: {rule}");
     }
-    let mistakes: Vec<String> = notices.iter().map(|notice| notice.mistake()).collect();
+    let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
+    others.iter().for_each(|notice| eprintln!("notice: {notice}"));
+    let mistakes: Vec<String> = mistakes.iter().map(|notice| notice.mistake()).collect();
     if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
 

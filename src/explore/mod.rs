@@ -1,10 +1,9 @@
 //! Questions about many runs at once.
 //!
 //! [`limits`] says what a lock survives at the worst moment. [`search`] looks for a run that goes
-//! wrong, and [`map`] varies two lengths of one run; both work in small steps, so that the page can
-//! respond in between. [`table`] shows every service in every scenario.
+//! wrong. It works in small steps, so that the page can respond in between.
+//! [`table`] shows every service in every scenario.
 
 pub mod limits;
-pub mod map;
 pub mod search;
 pub mod table;

@@ -7,8 +7,7 @@ choices! {
     Inquiry {
         /// Whether faults can make this lock fail.
         Search = "search",
-        /// At which values of the settings the result changes.
-        Map = "map",
+
         /// How long a lease should be.
         Lease = "lease",
     }
@@ -99,8 +98,7 @@ mod tests {
 
     #[test]
     fn a_question_is_written_as_it_is_read() {
-        for text in ["search", "map:lease.work", "search:lost-update:2:pause.delay", "lease:0.01~2"]
-        {
+        for text in ["search", "search:lost-update:2:pause.delay", "lease:0.01~2"] {
             assert_eq!(Ask::parse(text).expect(text).text(), text);
         }
         let ask = Ask::parse("search:late:1").expect("a question");
@@ -109,21 +107,22 @@ mod tests {
 
     #[test]
     fn what_is_no_question_is_too_long_or_needs_escaping_is_not_read() {
-        let long = ["map:", &"a".repeat(Ask::LONGEST)].concat();
-        for text in ["", "maps", ":map", "map:A", "map:a b", "map:ä", "map:<b>", &long] {
+        let long = ["lease:", &"a".repeat(Ask::LONGEST)].concat();
+        for text in ["", "leases", ":lease", "lease:A", "lease:a b", "lease:ä", "lease:<b>", &long]
+        {
             assert_eq!(Ask::parse(text), None, "{text}");
         }
-        let longest = ["map:", &"a".repeat(Ask::LONGEST - 4)].concat();
+        let longest = ["lease:", &"a".repeat(Ask::LONGEST - 6)].concat();
         assert_eq!(Ask::parse(&longest).expect("just short enough").text(), longest);
         assert_eq!(Ask::parse(&[&longest, "a"].concat()), None);
     }
 
     #[test]
     fn the_notice_of_a_question_that_is_not_read_says_of_what_and_how_long_it_may_be() {
-        let (query, notices) = Query::parse("ask=map:LEASE.work");
+        let (query, notices) = Query::parse("ask=lease:LEASE.work");
         assert_eq!(query.view.ask, None);
         let said = format!(
-            "ask=map:LEASE.work is not possible: it takes none, search, map or lease, with details \
+            "ask=lease:LEASE.work is not possible: it takes none, search or lease, with details \
              after a colon, up to {} small letters, figures and .~:_- in all. none is used.",
             Ask::LONGEST
         );
@@ -141,7 +140,7 @@ mod tests {
     }
 
     impl Details for Digit {
-        const INQUIRY: Inquiry = Inquiry::Map;
+        const INQUIRY: Inquiry = Inquiry::Lease;
 
         fn read(text: &str) -> Result<Digit, String> {
             let digit = text.parse().ok().filter(|digit| *digit < 10).map(Digit);
@@ -155,7 +154,7 @@ mod tests {
 
     #[test]
     fn the_usual_is_asked_by_the_word_alone_and_anything_else_by_its_details() {
-        for (digit, text) in [(5, "map"), (7, "map:7")] {
+        for (digit, text) in [(5, "lease"), (7, "lease:7")] {
             let ask = Ask::about(&Digit(digit)).expect("a question");
             assert_eq!((ask.text(), ask.read()), (text.into(), Ok(Digit(digit))));
         }
@@ -163,8 +162,8 @@ mod tests {
 
     #[test]
     fn what_cannot_be_asked_is_named_with_its_key_and_what_can() {
-        let ask = Ask::parse("map:12").expect("a question");
-        let said = "ask=map:12: 12 is not possible: it takes 0 to 9. The usual is asked.";
+        let ask = Ask::parse("lease:12").expect("a question");
+        let said = "ask=lease:12: 12 is not possible: it takes 0 to 9. The usual is asked.";
         assert_eq!(ask.read::<Digit>(), Err(said.into()));
     }
 }

@@ -9,7 +9,7 @@ use crate::sim::{Conflict, Policy, ServiceKind};
 /// How many characters of a wrong key or value a notice repeats.
 const SHOWN: usize = 40;
 
-/// A mistake in a query.
+/// A part of a query that is not taken as it is.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notice {
     /// There is no such key.
@@ -63,6 +63,8 @@ pub enum Notice {
         /// What is used instead.
         used: String,
     },
+    /// The link asks for the map of two settings, which the page does not have any more.
+    MapRemoved,
     /// A mistake in the settings of the second run, in `compare`.
     InCompare(Box<Notice>),
     /// How many more mistakes there are.
@@ -93,6 +95,11 @@ fn shorten(text: &str) -> String {
 }
 
 impl Notice {
+    /// Whether the author of the link has made a mistake. An old link that once worked has none.
+    pub fn is_mistake(&self) -> bool {
+        *self != Notice::MapRemoved
+    }
+
     /// What is wrong, and what is allowed.
     pub fn mistake(&self) -> String {
         match self {
@@ -140,6 +147,9 @@ impl Notice {
                 };
                 format!("{}={value} is not possible here: {why}.", conflict.word())
             }
+            Notice::MapRemoved => {
+                "ask=map: the map was removed. ask=lease shows the limits of this lock.".into()
+            }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.mistake()),
             Notice::Others(1) => "One more part of the link was not taken as it is.".into(),
             Notice::Others(count) => {
@@ -164,6 +174,7 @@ impl Notice {
             Notice::StorageWins => Some("storage counts.".into()),
             Notice::Unavailable { .. } => Some("The storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback(),
+            Notice::MapRemoved => Some("The run is shown without it.".into()),
             Notice::Others(_) => None,
             Notice::TooLong => Some("This is the default run.".into()),
         }

@@ -3,6 +3,9 @@
 use super::{Controls, KEYS, Key, Kind, Notice, Query, Value, faults};
 use crate::sim::{Conflict, Scenario};
 
+/// A question that older links ask.
+const FORMER_MAP: &str = "map";
+
 /// A query that is being read.
 pub struct Reader {
     /// The query whose value a key keeps if the link gives it a wrong one.
@@ -39,6 +42,9 @@ impl Reader {
     /// Reads the value of a key.
     pub fn read(&mut self, key: &'static Key, text: &str) {
         self.give(key.name);
+        if matches!(key.kind, Kind::Ask) && text.split(':').next() == Some(FORMER_MAP) {
+            return self.notices.push(Notice::MapRemoved);
+        }
         if let Kind::Faults = key.kind {
             let (list, wrong) = faults::parse(text);
             (key.set)(&mut self.query, Value::Faults(list));

@@ -230,7 +230,7 @@ keys! {
         "A question that stops the run until it is answered: what is stored, or who has the lock.",
         always, view.quiz, Value::Quiz, Value::quiz;
     ASK "ask": Kind::Ask,
-        "Which answer below the run is shown: the search, the map, or the limits of the lease.",
+        "Which answer below the run is shown: the search, or the limits of the lease.",
         always, view.ask, Value::Ask, Value::ask;
     PRESENT "present": Kind::Switch, "Whether the run fills the screen, for a lecture.",
         always, view.present, Value::Switch, Value::switch;
@@ -348,9 +348,7 @@ pub fn rows() -> Vec<[String; 4]> {
             Kind::Switch => "`on`, `off`".into(),
             Kind::Faults | Kind::Starts => "see below".into(),
             Kind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),
-            Kind::Ask => {
-                "`none`, `search`, `map`, `lease`; with details, such as `map:lease.work`".into()
-            }
+            Kind::Ask => "`none`, `search`, `lease`; with details, such as `search:late:2`".into(),
             Kind::Quiz => "`none`, `stored`, `holder`; with a moment, such as `holder~6.5`".into(),
             Kind::Seconds(_) | Kind::Millis(_) | Kind::Integer(_) => key.kind.range(),
         };

@@ -237,7 +237,7 @@ Kind::SecondsOr(range, word) => format!("{word}, or {}", Kind::Seconds(range.clo
                 "none, or names of controls with commas between, such as service:locked,pause,player".into()
             }
             Kind::Ask => {
-                "none, search, map or lease, with details after a colon, up to 136 small letters, figures and .~:_- in all".into()
+                "none, search or lease, with details after a colon, up to 136 small letters, figures and .~:_- in all".into()
             }
             Kind::Quiz => "none, stored or holder, and at most a moment in seconds after ~".into(),
         }

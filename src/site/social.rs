@@ -13,13 +13,8 @@ const SIZE: (u32, u32) = (1200, 630);
 const MARGIN: f64 = 56.0;
 
 /// The PNG files, by their paths in the repository.
-pub fn bitmaps() -> [(&'static str, Pixmap); 3] {
-    let icon = include_str!("../../assets/icon.svg");
-    [
-        ("assets/generated/social.png", pixels(&social(), SIZE)),
-        ("assets/generated/icon-192.png", pixels(icon, (192, 192))),
-        ("assets/generated/icon-512.png", pixels(icon, (512, 512))),
-    ]
+pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
+    [("assets/generated/social.png", pixels(&social(), SIZE))]
 }
 
 /// The link preview as SVG: the site's name, the usual run, and how that ends.

@@ -31,9 +31,6 @@ export default defineConfig({
   reporter: [["list"], ["./totals.ts"]],
   use: {
     baseURL: site,
-    // A service worker would answer from its copy of the site, and hide what a test does to the
-    // network.
-    serviceWorkers: "block",
     // A control that cannot be used should fail a test at once, not after all of its time.
     actionTimeout: 5_000,
     browserName: "chromium",

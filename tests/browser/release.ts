@@ -9,9 +9,8 @@ import sirv from "sirv";
 /** The site as it was built. */
 export const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
 
-/** A web server for the site. Tests can switch it off, or let it serve another release. */
+/** A web server for the site. Tests can let it serve another release. */
 export class Host {
-  isOff = false;
   private server?: Server;
   private serve = sirv(DIST, { dev: true });
 
@@ -19,7 +18,6 @@ export class Host {
   async start(): Promise<string> {
     this.server = createServer((request, response) => {
       const missing = () => response.writeHead(404).end("Not found");
-      if (this.isOff) return void request.socket.destroy();
       if (!request.url?.startsWith("/locks/")) return void missing();
       request.url = request.url.slice("/locks".length);
       this.serve(request, response, missing);

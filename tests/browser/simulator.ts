@@ -13,10 +13,6 @@ export const picture = (page: Page) => page.locator("#simulator .stage canvas");
 /** The caption: how the run ends, or what happens at the moment that is shown. */
 export const says = (page: Page) => page.locator("#simulator .cap");
 
-/** Turns on the browser's data saver. The page then stores nothing for visits without a network. */
-export const saveData = (page: Page) =>
-  page.addInitScript(() => Object.defineProperty(navigator, "connection", { value: { saveData: true } }));
-
 /** Holds back requests that match a pattern, until the returned function is called. */
 export async function holdBack(page: Page, pattern: string | RegExp): Promise<() => void> {
   let letGo = () => {};

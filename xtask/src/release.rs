@@ -25,8 +25,8 @@ const FILES: [&str; 6] = [
 
 /// The content security policy: pages may load and run only the site's own files.
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' \
-                      'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; manifest-src \
-                      'self'; worker-src 'self'; frame-src 'self'; base-uri 'self'; form-action 'none'";
+                      'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; \
+                      frame-src 'self'; base-uri 'self'; form-action 'none'";
 
 /// Makes a release of the site in `dist/`. `address` is where it will be published, if known.
 pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {

@@ -1,9 +1,7 @@
-//! The limits of the reader's lock, and below them the map and the search.
+//! The limits of the reader's lock, and below them the search.
 
 mod asked;
-mod every;
 mod limits;
-mod map;
 mod search;
 
 use gloo_timers::callback::Timeout;
@@ -14,7 +12,6 @@ use super::page::{Change, Page};
 use crate::link::Inquiry;
 use crate::sim::{Guarantee, Params, Policy};
 use limits::Limits;
-use map::Map;
 use search::Search;
 
 /// The questions, of which one can be open.
@@ -34,7 +31,6 @@ pub fn Answers(page: Page) -> impl IntoView {
     });
     view! {
         <Limits page />
-        <Map page open />
         <Search page open />
     }
 }

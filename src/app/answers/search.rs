@@ -3,15 +3,14 @@
 use leptos::prelude::*;
 
 use super::asked::LinkedDetails;
-use super::every::Every;
 use super::{Question, Remedy};
 use crate::app::background::{Background, Bar, Task, TaskState};
 use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::Page;
 use crate::explore::search::{
-    self, Bounds, Findings, Kinds, SearchAnswer, SearchSummary, SearchTable, SearchedFault,
-    Violation, in_plain_words, runs,
+    self, Bounds, Findings, Kinds, SearchAnswer, SearchSummary, SearchedFault, Violation,
+    in_plain_words, runs,
 };
 use crate::link::{Inquiry, Query};
 use crate::sim::{Params, Setup, Workload};
@@ -32,22 +31,6 @@ impl Task for search::Search {
 
     fn progress(&self) -> f64 {
         self.progress().part
-    }
-}
-
-impl Task for SearchTable {
-    type Input = SearchInput;
-
-    fn begin((setup, bounds): &SearchInput) -> SearchTable {
-        SearchTable::new(setup, *bounds)
-    }
-
-    fn advance(&mut self, steps: u64) -> bool {
-        self.advance(steps)
-    }
-
-    fn progress(&self) -> f64 {
-        self.progress()
     }
 }
 
@@ -150,7 +133,6 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
                 <Show when=is_under_way><Bar state=work.state label="How much of it is searched" /></Show>
             </p>
             <div role="status">{move || told(page, search_input, work)}</div>
-            <Every page bounds is_open />
         </details>
     }
 }

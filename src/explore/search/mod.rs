@@ -31,13 +31,11 @@ mod monitor;
 mod scope;
 mod summary;
 mod symmetry;
-mod table;
 mod violation;
 
 pub use bounds::{Bounds, Kinds, SearchedFault};
 pub use explore::Search;
 pub use findings::{Findings, SearchAnswer, SearchProgress};
 pub use scope::{Scope, base};
-pub use summary::{Counterexample, SearchSummary, in_plain_words, in_short, runs};
-pub use table::{Cell, SearchTable};
+pub use summary::{Counterexample, SearchSummary, in_plain_words, runs};
 pub use violation::Violation;

@@ -4,7 +4,7 @@ use super::bounds::Bounds;
 use super::findings::{Findings, SearchAnswer};
 use super::scope::{Scope, base};
 use crate::show::words::{
-    actor_name, exact, fault_name, grouped, instant, policy_name, route_name, service_name,
+    actor_name, exact, grouped, instant, policy_name, route_name, service_name,
 };
 use crate::sim::{
     Anchor, Fault, FaultKind, Node, Outcome, OutcomeClass, Params, Route, ServerId, Setup, Start,
@@ -90,22 +90,6 @@ impl SearchSummary {
             bad: Counterexample::of(findings),
         }
     }
-}
-
-/// The smallest run that goes wrong, in a few words, and its query. If there is none, how many runs
-/// were tried.
-pub fn in_short(setup: &Setup, findings: &Findings) -> (String, Option<Counterexample>) {
-    let base = base(setup);
-    let added = added(&base, findings).map(|fault| fault_name(&fault.kind, &base));
-    let added: Vec<String> = added.collect();
-    let words = match findings.answer() {
-        SearchAnswer::Yes if added.is_empty() => "as it is".into(),
-        SearchAnswer::Yes => added.join(", "),
-        SearchAnswer::No => format!("none in {}", runs(findings.runs)),
-        SearchAnswer::Incomplete => "incomplete".into(),
-        SearchAnswer::NothingAdded => "nothing to add".into(),
-    };
-    (words, Counterexample::of(findings))
 }
 
 /// Whether a run can lose data, or send an e-mail twice, in one or two sentences.
@@ -322,10 +306,6 @@ mod tests {
             assert_eq!(told.answer, SearchAnswer::NothingAdded, "{link}");
             assert_eq!(told.words, format!("nothing was searched: {why}."));
             assert_eq!((told.bounds, told.bad), (String::new(), None));
-            let setup = Query::parse(link).0.setup();
-            let bounds = Bounds::read(bounds).expect("these are bounds");
-            let found = Search::new(&setup, bounds).finish();
-            assert_eq!(in_short(&setup, &found), ("nothing to add".into(), None));
         }
     }
 

@@ -41,7 +41,7 @@ fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
 }
 
 /// The name of a kind of event, and what belongs to it.
-pub(super) fn name_and_details(kind: &EventKind) -> (String, Value) {
+fn name_and_details(kind: &EventKind) -> (String, Value) {
     match value!(kind) {
         Value::Object(map) => map.into_iter().next().unwrap_or_default(),
         name => (name.as_str().unwrap_or_default().into(), Value::Null),
@@ -49,6 +49,6 @@ pub(super) fn name_and_details(kind: &EventKind) -> (String, Value) {
 }
 
 /// The step that tells of an event. Steps are in the order of what they tell.
-pub(super) fn told(lines: &[Line], event: usize) -> Option<&Line> {
+fn told(lines: &[Line], event: usize) -> Option<&Line> {
     lines.binary_search_by_key(&event, |line| line.event).ok().map(|place| &lines[place])
 }

@@ -1,17 +1,15 @@
-//! The files of a run: its story as a GIF, its steps as text, and its events as JSON or for ShiViz.
+//! The files of a run: its story as a GIF, its steps as text, and its events as JSON .
 //! The JSON can be opened again.
 //!
 //! Everything here is a function of a query, and of the address at which the page shows it.
 
 mod animation;
-mod causality;
 mod json;
 mod log;
 mod open;
 #[cfg(feature = "raster")]
 mod raster;
 mod settings;
-mod shiviz;
 
 pub use animation::Gif;
 pub use json::json;
@@ -20,7 +18,6 @@ pub use open::{LONGEST, check_length, open};
 #[cfg(feature = "raster")]
 pub use raster::pixels;
 pub use settings::{Setting, settings};
-pub use shiviz::{PARSER, shiviz};
 
 use crate::link::Query;
 use crate::sim::{Params, Policy};

@@ -25,13 +25,10 @@ pub fn open(text: &str) -> Result<Query, String> {
         return Err(format!("This is JSON, but no run. {EXPECTED}"));
     };
     let (query, notices) = Query::parse(query);
-    match notices.first() {
+    match notices.iter().find(|notice| notice.is_mistake()) {
         None => Ok(query),
-        // The notice also says which value is used instead. Here that is none.
         Some(notice) => {
-            let notice = notice.to_string();
-            let what = notice.split_inclusive(". ").next().unwrap_or_default().trim_end();
-            Err(format!("The query in this file is not in order. {what} {EXPECTED}"))
+            Err(format!("The query in this file is not in order. {} {EXPECTED}", notice.mistake()))
         }
     }
 }

@@ -1,39 +1,7 @@
 //! The names of faults.
 
-use super::names::{server_name, service_name};
-use crate::sim::{ClientId, FaultKind, Route, ServerId, Setup, Topic};
-
-/// A fault in a few words, as it is called in a run.
-pub fn fault_name(kind: &FaultKind, setup: &Setup) -> String {
-    let service = service_name(setup.params().service);
-    match *kind {
-        FaultKind::Pause { client, .. } => format!("{client}’s pause"),
-        FaultKind::Crash { client } => format!("{client}’s crash"),
-        FaultKind::Outage { .. } => format!("outage of {service}"),
-        FaultKind::Hang { client, .. } => format!("{client}’s hang"),
-        FaultKind::Stop { client } => format!("{client}’s shutdown"),
-        FaultKind::Revoke { client } => format!("removal of {client}’s lock"),
-        FaultKind::Delay { client, route, by } => {
-            let what = if by.is_some() { "delay" } else { "loss" };
-            format!("{what} of {}", route_name(client, route, setup))
-        }
-        FaultKind::Partition { client, server, .. } => {
-            let end = server.map_or(service.into(), |server| server_name(server, setup));
-            format!("cut between {client} and {end}")
-        }
-        FaultKind::Jump { server, .. } => format!("jump of {}’s clock", server_name(server, setup)),
-        FaultKind::SetClock { client, .. } => format!("setting of {client}’s clock"),
-        FaultKind::ServerCrash { server, .. } => {
-            format!("loss of {}’s memory", server_name(server, setup))
-        }
-        FaultKind::Failover => {
-            format!("failover of {}", server_name(ServerId::FIRST, setup))
-        }
-        FaultKind::Split { client, .. } => {
-            format!("failover of {} that {client} misses", server_name(ServerId::FIRST, setup))
-        }
-    }
-}
+use super::names::server_name;
+use crate::sim::{ClientId, Route, ServerId, Setup, Topic};
 
 /// The next message that a client sends or gets on this way.
 pub fn route_name(client: ClientId, route: Route, setup: &Setup) -> String {

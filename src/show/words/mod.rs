@@ -10,7 +10,7 @@ pub mod settings;
 mod steps;
 
 pub use facts::facts;
-pub(crate) use faults::{fault_name, message_name, route_name};
+pub(crate) use faults::{message_name, route_name};
 pub(crate) use folds::Folds;
 pub use log::{Line, log, log_text};
 pub use names::{
@@ -18,5 +18,5 @@ pub use names::{
     policy_name, program_name, receiver_name, renewal_meaning, scenario_name, service_name,
     stored_name, unbroken, why_unavailable, workload_name,
 };
-pub(crate) use names::{grouped, rounded, server_name};
+pub(crate) use names::{grouped, server_name};
 pub(crate) use services::service_words;

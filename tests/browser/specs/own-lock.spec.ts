@@ -6,7 +6,6 @@ import { axe, complaints, holdBack, open, says, scrollsSideways } from "../simul
 const question = (page: Page, name: string) => page.locator("details.ask").filter({ hasText: name });
 const answer = (page: Page, name: string) => question(page, name).locator("summary strong");
 
-const MAP = "How does the run above end with other lengths?";
 const SEARCH = "Does a search of common faults find lost data?";
 
 const limits = (page: Page) => page.locator(".limits table a");
@@ -22,15 +21,14 @@ test("the answers are there before anything is opened, and they follow the run",
   await expect(answer(page, SEARCH)).toHaveText("No", { timeout: 20_000 });
 });
 
-test("pressing a question opens it at once, and closes the one before", async ({ page }) => {
-  // The first one is pressed before the program has loaded.
+test("pressing a question opens it at once, and the address follows", async ({ page }) => {
+  // It is pressed before the program has loaded.
   await page.goto("./");
-  for (const [name, word] of [[MAP, "map"], [SEARCH, "search"], [MAP, "map"]] as const) {
-    await question(page, name).locator("summary").first().click();
-    await expect(page).toHaveURL(new RegExp(`ask=${word}`));
-    await expect(question(page, name)).toHaveAttribute("open", "");
-    await expect(page.locator("details.ask[open]")).toHaveCount(1);
-  }
+  await question(page, SEARCH).locator("summary").first().click();
+  await expect(page).toHaveURL(/ask=search/);
+  await expect(question(page, SEARCH)).toHaveAttribute("open", "");
+  await question(page, SEARCH).locator("summary").first().click();
+  await expect(page).not.toHaveURL(/ask=/);
 });
 
 test("the lease that fits follows from the reader's numbers, and using it changes nothing else", async ({ page }) => {
@@ -84,16 +82,10 @@ test("a number that is ambiguous or too large is explained beside its field", as
   await expect(error).toHaveCount(0);
 });
 
-test("a run can be chosen on the map by keys", async ({ page }) => {
-  test.slow();
-  await open(page, "ask=map");
-  const map = question(page, MAP).locator("[tabindex='0']").first();
-  await expect(question(page, MAP).getByText("Press the map to see that run above")).toBeVisible({ timeout: 60_000 });
-  await map.focus();
-  await page.keyboard.press("ArrowDown");
-  await page.keyboard.press("Enter");
-  await expect(page).toHaveURL(/pause=7\.8/);
-  await expect(page).toHaveURL(/ask=map/);
+test("an old link to the map opens its run, with a notice", async ({ page }) => {
+  await open(page, "pause=3&ask=map:lease.work");
+  await expect(page.locator("#simulator .cap")).toHaveText("Nothing is lost.");
+  await expect(page.locator("#simulator .notice")).toContainText("the map was removed");
 });
 
 test("a search finds a bad run, which can be opened, and the address keeps the search", async ({ page }) => {
@@ -173,11 +165,9 @@ for (const colorScheme of ["light", "dark"] as const) {
     const heard = complaints(page);
     await page.emulateMedia({ colorScheme });
     await open(page);
-    for (const name of [MAP, SEARCH]) {
-      await question(page, name).locator("summary").first().click();
-      await question(page, name).locator("details.fine").evaluateAll((all) => all.forEach((it) => ((it as HTMLDetailsElement).open = true)));
-      expect(await axe(page), name).toEqual([]);
-    }
+    await question(page, SEARCH).locator("summary").first().click();
+    await question(page, SEARCH).locator("details.fine").evaluateAll((all) => all.forEach((it) => ((it as HTMLDetailsElement).open = true)));
+    expect(await axe(page)).toEqual([]);
     expect(heard).toEqual([]);
   });
 }
@@ -186,10 +176,8 @@ test("with everything open, nothing sticks out at any width", { tag: "@layout" }
   test.slow();
   for (const width of [320, 768, 1280, 1920]) {
     await page.setViewportSize({ width, height: 800 });
-    for (const ask of ["map", "search"]) {
-      await open(page, `ask=${ask}&service=redlock`);
-      await expect(page.locator(`#ask-${ask} > :nth-child(2)`)).toBeVisible();
-      expect(await scrollsSideways(page), `${width} px, ${ask}`).toBe(false);
-    }
+    await open(page, "ask=search&service=redlock");
+    await expect(page.locator("#ask-search > :nth-child(2)")).toBeVisible();
+    expect(await scrollsSideways(page), `${width} px`).toBe(false);
   }
 });

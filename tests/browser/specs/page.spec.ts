@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, holdBack, open, picture, saveData, says, scrollsSideways } from "../simulator";
+import { axe, complaints, holdBack, open, picture, says, scrollsSideways } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play the story" });
 const next = (page: Page) => page.locator("#simulator .act:visible");
@@ -28,7 +28,6 @@ for (const { width, height } of [
 
 test("the page shows the usual run, and fetches its program at once", { tag: "@smoke" }, async ({ page }) => {
   const letGo = await holdBack(page, "**/*_bg.wasm");
-  await saveData(page);
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(new URL(request.url()).pathname.split("/").at(-1)!));
   await page.goto("./", { waitUntil: "domcontentloaded" });

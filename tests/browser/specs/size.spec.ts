@@ -3,14 +3,13 @@ import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "@playwright/test";
 import { DIST } from "../release";
-import { picture, saveData } from "../simulator";
+import { picture } from "../simulator";
 
 // What the first picture needs, in kB after gzip. The program has no limit: `waits.mjs` measures
 // what its size costs a reader.
 const FIRST_PICTURE = 30;
 
 test(`the first picture takes at most ${FIRST_PICTURE} kB, and the size of the program is recorded`, async ({ page, baseURL }) => {
-  await saveData(page);
   const requested = new Set<string>();
   page.on("request", (request) => requested.add(request.url().split("?")[0]));
   const transferred = async (what: string, pattern: RegExp) => {

@@ -36,28 +36,6 @@ test("the picture for link previews has 1200 x 630 pixels", async ({ page }) => 
   expect(size).toEqual([1200, 630]);
 });
 
-test("the manifest names icons that exist in these sizes, and the app starts at the page", async ({ page, baseURL }) => {
-  await page.goto("./");
-  const address = await page.locator("link[rel=manifest]").evaluate((link: HTMLLinkElement) => link.href);
-  const manifest = await (await page.request.get(address)).json();
-  expect(new URL(manifest.start_url, address).href).toBe(baseURL);
-  expect(new URL(manifest.scope, address).href).toBe(baseURL);
-  expect(manifest.icons).toHaveLength(3);
-  for (const { src, sizes, type } of manifest.icons) {
-    const icon = await page.request.get(new URL(src, address).href);
-    expect(icon.status(), src).toBe(200);
-    expect(icon.headers()["content-type"], src).toBe(type);
-    if (type !== "image/png") continue;
-    const shown = await page.evaluate(async (href) => {
-      const image = new Image();
-      image.src = href;
-      await image.decode();
-      return `${image.naturalWidth}x${image.naturalHeight}`;
-    }, new URL(src, address).href);
-    expect(shown).toBe(sizes);
-  }
-});
-
 for (const colorScheme of ["light", "dark"] as const) {
   test(`the 404 page loads no other file and leads to the site, ${colorScheme}`, async ({ page, baseURL }) => {
     const asked: string[] = [];

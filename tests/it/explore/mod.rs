@@ -2,7 +2,6 @@
 
 mod libraries;
 mod limits;
-mod map;
 mod search;
 mod search_agrees;
 mod search_replays;

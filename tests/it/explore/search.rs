@@ -1,9 +1,7 @@
 //! What searches find, and what they do not.
 
 use crate::support::{seconds, services_and_policies, with_tokens};
-use lock_simulator::explore::search::{
-    Bounds, Findings, Kinds, Search, SearchProgress, SearchTable, Violation,
-};
+use lock_simulator::explore::search::{Bounds, Findings, Kinds, Search, SearchProgress, Violation};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Outcome, Params, Policy, Renewal, ServiceKind, Setup};
 
@@ -407,25 +405,4 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
         assert!(wanted.in_words(&setup).starts_with(words), "{}", wanted.in_words(&setup));
         assert_eq!(search.bounds().in_words(&setup), wanted.in_words(&setup));
     }
-}
-
-#[test]
-fn the_table_has_a_search_for_every_storage_that_a_service_allows() {
-    let setup = Setup::new(linked("renew=off")).expect("it is possible");
-    let mut table = SearchTable::new(&setup, bounds("overwritten:1:delay"));
-    while table.advance(10_000) {}
-    let cells = table.cells();
-    assert_eq!(cells.len(), services_and_policies().count());
-    for cell in cells {
-        let params = cell.setup.params();
-        let found = cell.findings.expect("it is over").counterexample;
-        // Without a lease, a holder keeps its lock until its write has arrived.
-        assert_eq!(
-            found.is_some(),
-            params.storage == Policy::Any && params.has_lease(),
-            "{params:?}"
-        );
-        assert!(found.is_none_or(|found| found.service == params.service));
-    }
-    assert!((table.progress() - 1.0).abs() < f64::EPSILON);
 }

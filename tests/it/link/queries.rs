@@ -120,7 +120,7 @@ fn quizzes() -> impl Strategy<Value = Quiz> {
 }
 
 fn questions() -> impl Strategy<Value = Ask> {
-    "(search|map|lease)(:[a-z0-9.~:_-]{0,100})?"
+    "(search|lease)(:[a-z0-9.~:_-]{0,100})?"
         .prop_map(|text| Ask::parse(&text).expect("a question and its details"))
 }
 
@@ -345,5 +345,12 @@ fn many_mistakes_in_faults_give_only_a_few_notices() {
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());
         Trace::of(query.setup());
+    }
+}
+
+#[test]
+fn an_old_link_to_the_map_opens_its_run_with_a_notice() {
+    for link in ["pause=3&ask=map", "ask=map:lease.work&pause=3"] {
+        assert_eq!(Query::parse(link), (Query::parse("pause=3").0, vec![Notice::MapRemoved]));
     }
 }

@@ -36,7 +36,7 @@ const LINKS: &[&str] = &[
     "scenario=custom&faults=outage:service:7:14,hang:A:500ms:3,revoke:A:3,stop:B:6",
     "t=3.5&theme=dark&controls=pause,service:locked,steps&quiz=holder~5",
     "compare=storage:fencing",
-    "ask=map:lease.work",
+    "ask=lease",
     "service=kubernetes&workload=leader&scenario=crash&lease=15&unlucky=on",
     "service=postgres&pool=transaction&keepalive=30",
     "service=shedlock&dbtime=on&storage=transaction",

@@ -3,11 +3,11 @@
 use crate::support::{custom_setups, setups};
 use lock_simulator::link::{Query, ThemeChoice, View};
 use lock_simulator::show;
-use lock_simulator::show::export::{self, LONGEST, PARSER, file_name, open};
+use lock_simulator::show::export::{self, LONGEST, file_name, open};
 use lock_simulator::show::words;
-use lock_simulator::sim::{Duration, EventKind, ServiceKind, Trace};
+use lock_simulator::sim::{Duration, ServiceKind, Trace};
 use proptest::prelude::*;
-use serde_json::{Value, json};
+use serde_json::json;
 
 const REDLOCK: &str = "service=redlock&scenario=clock-jump&clients=5";
 
@@ -152,156 +152,7 @@ proptest! {
     }
 }
 
-/// A line of a log for ShiViz, taken apart as its regular expression does.
-struct Entry {
-    host: String,
-    clock: Value,
-}
-
-impl Entry {
-    /// `(?<host>\S*) (?<clock>{[^}]*}) (?<event>.*)`
-    fn parse(line: &str) -> Option<Entry> {
-        let (host, rest) = line.split_once(' ')?;
-        let (clock, _event) = rest.strip_prefix('{')?.split_once("} ")?;
-        let clock = serde_json::from_str(&format!("{{{clock}}}")).ok()?;
-        let host = Some(host).filter(|host| !host.contains(char::is_whitespace))?;
-        Some(Entry { host: host.into(), clock })
-    }
-
-    fn knows(&self, host: &str) -> u64 {
-        self.clock[host].as_u64().unwrap_or(0)
-    }
-
-    /// Whether this is known to have come after another entry.
-    fn follows(&self, other: &Entry) -> bool {
-        self.knows(&other.host) >= other.knows(&other.host)
-    }
-
-    /// Whether the other entry knows all that this one knows.
-    fn is_known_to(&self, other: &Entry) -> bool {
-        let clock = self.clock.as_object().expect("a clock is an object");
-        clock.iter().all(|(host, count)| count.as_u64() <= Some(other.knows(host)))
-    }
-}
-
-/// The entries of a run's log for ShiViz, one for each event.
-fn entries(trace: &Trace) -> Vec<Entry> {
-    let log = export::shiviz(trace);
-    let (parser, lines) = log.split_once("\n\n").expect("the parser stands above an empty line");
-    assert_eq!(parser, PARSER);
-    let entries: Vec<Entry> = lines
-        .lines()
-        .map(|line| Entry::parse(line).unwrap_or_else(|| panic!("not accepted: {line}")))
-        .collect();
-    assert_eq!(entries.len(), trace.events.len());
-    entries
-}
-
-/// The places of the events of some kind.
-fn places(trace: &Trace, is: impl Fn(&EventKind) -> bool) -> Vec<usize> {
-    let places = trace.events.iter().enumerate().filter(|(_, event)| is(&event.kind));
-    places.map(|(index, _)| index).collect()
-}
-
-fn check_clocks(trace: &Trace) -> Result<(), TestCaseError> {
-    let entries = entries(trace);
-    for (index, entry) in entries.iter().enumerate() {
-        let mut earlier = entries[..index].iter().filter(|other| other.host == entry.host);
-        let (count, last) = (earlier.clone().count() as u64, earlier.next_back());
-        prop_assert_eq!(entry.knows(&entry.host), count + 1, "one more for each event");
-        prop_assert!(last.is_none_or(|last| last.is_known_to(entry)), "nothing is forgotten");
-        for other in &entries[..index] {
-            prop_assert_eq!(
-                entry.follows(other),
-                other.is_known_to(entry),
-                "clocks are consistent"
-            );
-        }
-        prop_assert!(entries[index + 1..].iter().all(|later| !entry.follows(later)));
-    }
-    for (index, event) in trace.events.iter().enumerate() {
-        let (EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. }) =
-            event.kind
-        else {
-            continue;
-        };
-        let sent = places(trace, |kind| matches!(kind, EventKind::WriteSent { .. }))
-            .into_iter()
-            .find(|&place| trace.events[place].client() == Some(write.client))
-            .expect("what arrives was sent");
-        prop_assert!(entries[sent].is_known_to(&entries[index]), "a receive dominates its send");
-        for place in places(trace, |kind| matches!(kind, EventKind::WriteAnswered { .. })) {
-            if place > index && trace.events[place].client() == Some(write.client) {
-                prop_assert!(entries[index].is_known_to(&entries[place]));
-            }
-        }
-    }
-    Ok(())
-}
-
-proptest! {
-    #[test]
-    fn clocks_grow_by_one_for_each_event_and_a_receive_dominates_its_send(
-        setup in prop_oneof![
-            setups(),
-            custom_setups(ServiceKind::ALL),
-            custom_setups(&[ServiceKind::Redlock]),
-        ],
-    ) {
-        let trace = Trace::of(setup);
-        if trace.events.len() <= 250 {
-            check_clocks(&trace)?;
-        }
-    }
-}
-
 #[test]
-fn a_holder_acts_after_its_grant_which_comes_after_the_release_before() {
-    for &service in ServiceKind::ALL {
-        let trace = trace(&format!("service={}&scenario=normal", service.word()));
-        let entries = entries(&trace);
-        let of = |client: &str, is: fn(&EventKind) -> bool| {
-            let place = places(&trace, is).into_iter().find(|&place| entries[place].host == client);
-            place.map(|place| &entries[place]).expect("it happens")
-        };
-        let acquired = |client| of(client, |kind| matches!(kind, EventKind::Acquired { .. }));
-        let releasing = of("A", |kind| matches!(kind, EventKind::Releasing));
-        let finished = of("A", |kind| matches!(kind, EventKind::Finished));
-        assert!(acquired("B").follows(releasing), "{service:?}");
-        assert!(!acquired("B").follows(finished), "{service:?}");
-        assert!(!finished.follows(acquired("B")), "{service:?}");
-        assert!(acquired("B").follows(of("B", |kind| matches!(kind, EventKind::Asked))));
-        let granted =
-            |kind: &EventKind| matches!(kind, EventKind::KeySet { .. } | EventKind::Granted { .. });
-        let granted = places(&trace, granted)[0];
-        assert!(acquired("A").follows(&entries[granted]), "{service:?}");
-    }
-}
-
-#[test]
-fn an_acquired_lock_of_redlock_follows_the_answers_that_came_and_no_others() {
-    let trace = trace("service=redlock&scenario=clock-jump");
-    let entries = entries(&trace);
-    let acquired = places(&trace, |kind| matches!(kind, EventKind::Acquired { .. }))[0];
-    let known: Vec<&String> =
-        entries[acquired].clock.as_object().expect("a clock").keys().collect();
-    assert_eq!(known, ["A", "redis-1", "redis-2", "redis-3"]);
-}
-
-#[test]
-fn a_client_that_sleeps_learns_nothing() {
-    let trace = trace("");
-    let entries = entries(&trace);
-    let woke = places(&trace, |kind| matches!(kind, EventKind::Woke))[0];
-    let ended = places(&trace, |kind| matches!(kind, EventKind::Ended { .. }))[0];
-    assert!(trace.events[ended].at < trace.events[woke].at);
-    assert!(!entries[woke].follows(&entries[ended]));
-}
-
-#[test]
-fn an_event_is_described_by_its_step_or_by_its_kind() {
-    let log = export::shiviz(&trace("service=redlock"));
-    let told = "\nA {\"A\":1} 0 s, step 1: A asks all 5 servers for the lock.\n";
-    assert!(log.contains(told), "{log}");
-    assert!(log.contains("\nredis-2 {\"A\":1,\"redis-2\":1} 0.02 s: key set\n"), "{log}");
+fn a_run_that_was_saved_with_the_map_open_is_still_opened() {
+    assert_eq!(open(&exported_with("pause=3&ask=map")), Ok(query("pause=3")));
 }

@@ -317,7 +317,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         if trace.events.len() < 100 {
             let json: serde_json::Value =
                 serde_json::from_str(&export::json(&trace, "")).expect("JSON");
-            // The table and the map judge without a trace.
+            // The table judges without a trace.
             let (class, page) =
                 (Outcome::of(setup).class(), lock_simulator::show::verdict(&Run::new(trace)));
             assert_eq!(json["outcome"]["headline"], class.word());
