@@ -8,8 +8,8 @@ use std::cell::RefCell;
 use crate::link::faults::print_fault;
 use crate::link::{Key, Query, schema};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fact, Fault, FaultKind, Outcome, OutcomeClass, Setup, SpanKind,
-    Start, Trace, Workload, limits,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, SpanKind, Start,
+    Trace, Workload, limits,
 };
 
 /// About how many events the search for one smallest set of causes may simulate.
@@ -27,9 +27,11 @@ pub struct Diagnosis {
 /// One harm of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// What happened.
-    pub harm: Harm,
-    /// To whom, in alphabetical order.
+    /// What happened. A late write is reported only if nothing was lost or done twice, and a missed
+    /// job only if the job runs again.
+    pub harm: Property,
+    /// Whose data was lost, who wrote late or twice, or who went without the lock. In alphabetical
+    /// order.
     pub victims: Vec<ClientId>,
     /// A smallest set without which the harm disappears. If each of two faults is enough, it has
     /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
@@ -39,64 +41,23 @@ pub struct Finding {
     pub conditions: Vec<Cause>,
 }
 
-/// What can go wrong, the worst first.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Harm {
-    /// A write replaced data that its sender had not read. The victims wrote that data.
-    LostUpdate,
-    /// The victims sent an e-mail that had been sent already.
-    Duplicate,
-    /// The victims had valid leases at the same time.
-    LeaseOverlap,
-    /// The victims wrote without the lock, and no check stood in the way. It is reported only if no
-    /// update was lost.
-    LateWrite,
-    /// The victims never got the lock, or nobody saved anything.
-    NoProgress,
-    /// A period had no job. It has no victims, and is reported only if the job runs again.
-    MissedJob,
-    /// The victims gave up leading while the lock was still theirs.
-    Stepdown,
+/// Whether a property does harm in a run. A late write does none where a check rules a loss out.
+pub fn does_harm(property: Property, outcome: &Outcome) -> bool {
+    property.severity() < OutcomeClass::Incomplete
+        && property.is_in(outcome)
+        && !(property == Property::LateWrite && outcome.is_guarded)
 }
 
-impl Harm {
-    const ALL: [Harm; 7] = [
-        Harm::LostUpdate,
-        Harm::Duplicate,
-        Harm::LeaseOverlap,
-        Harm::LateWrite,
-        Harm::NoProgress,
-        Harm::MissedJob,
-        Harm::Stepdown,
-    ];
-
-    /// Whether it happened in a run.
-    pub fn is_in(self, outcome: &Outcome) -> bool {
-        match self {
-            Harm::LostUpdate => outcome.lost_updates > 0,
-            Harm::LeaseOverlap => !outcome.lease_overlap.is_zero(),
-            Harm::LateWrite => outcome.late_accepted > 0 && !outcome.is_guarded,
-            Harm::NoProgress => outcome.is_stuck(),
-            Harm::Duplicate => outcome.duplicates > 0,
-            Harm::MissedJob => outcome.missed > 0,
-            Harm::Stepdown => outcome.stepdowns > 0,
-        }
-    }
-
-    fn victims(self, trace: &Trace) -> Vec<ClientId> {
-        let mut victims = match self {
-            Harm::LostUpdate => overwritten(trace),
-            Harm::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
-            Harm::LateWrite => involved(trace, Fact::LateAccepted),
-            Harm::Duplicate => involved(trace, Fact::Duplicates),
-            Harm::Stepdown => involved(trace, Fact::Stepdowns),
-            Harm::MissedJob => Vec::new(),
-            Harm::NoProgress => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
-        };
-        victims.sort_unstable();
-        victims.dedup();
-        victims
-    }
+fn victims(harm: Property, trace: &Trace) -> Vec<ClientId> {
+    let mut victims = match harm {
+        Property::LostUpdate => overwritten(trace),
+        Property::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
+        Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
+        other => involved(trace, other),
+    };
+    victims.sort_unstable();
+    victims.dedup();
+    victims
 }
 
 /// Something that can be taken out of a run.
@@ -130,21 +91,21 @@ impl Cause {
 /// Diagnoses a run.
 pub fn diagnose(trace: &Trace) -> Diagnosis {
     let class = trace.outcome.class();
-    let is_reported = |harm: &Harm| {
-        harm.is_in(&trace.outcome)
-            && (*harm != Harm::LateWrite || class > OutcomeClass::Duplicated)
-            && (*harm != Harm::MissedJob || !trace.outcome.is_stuck())
+    let is_reported = |harm: &Property| {
+        does_harm(*harm, &trace.outcome)
+            && (*harm != Property::LateWrite || class > OutcomeClass::Duplicated)
+            && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
     let reruns = Reruns { setup: &trace.setup, known: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
-    for harm in Harm::ALL.into_iter().filter(is_reported) {
+    for harm in Property::ALL.iter().copied().filter(is_reported) {
         let causes = causes(trace, harm, &findings, &reruns);
         let mut conditions = suspects(&trace.setup);
-        conditions.retain(|it| !causes.contains(it) && !harm.is_in(&reruns.without(&[*it])));
+        conditions.retain(|it| !causes.contains(it) && !does_harm(harm, &reruns.without(&[*it])));
         if !causes.iter().chain(&conditions).any(Cause::is_fault) {
             conditions.extend(redundant_faults(harm, &reruns));
         }
-        findings.push(Finding { harm, victims: harm.victims(trace), causes, conditions });
+        findings.push(Finding { harm, victims: victims(harm, trace), causes, conditions });
     }
     Diagnosis { class, findings }
 }
@@ -191,12 +152,11 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
     let mut query = Query::from(setup.as_custom());
     let repeats = query.params.workload != Workload::Update;
-    let left = |fault: &Fault| match causes.contains(&Cause::Fault(*fault)) {
-        true => repeats.then(|| placeholder(*fault)),
-        false => Some(*fault),
-    };
     query.params.faults =
-        query.params.faults.iter().filter_map(left).collect::<Vec<_>>().iter().collect();
+        query.params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
+            true => repeats.then(|| placeholder(fault)),
+            false => Some(fault),
+        });
     for cause in causes {
         if let Cause::Setting(key) = cause {
             (key.set)(&mut query, key.default());
@@ -207,16 +167,16 @@ pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
 
 /// A fault without any effect, at the end of another one. A job or a leader runs until its last
 /// fault, and a fault must not be blamed just because the run is shorter without it.
-fn placeholder(Fault { start, kind }: Fault) -> Fault {
-    let start = match start {
-        Start::At(at) => Start::At((at + kind.length()).min(limits::LATEST)),
+fn placeholder(fault: Fault) -> Fault {
+    let start = match fault.start {
+        Start::At(at) => Start::At((at + fault.length()).min(limits::LATEST)),
         Start::After { client, anchor, offset } => Start::After {
             client,
             anchor,
-            offset: (offset + kind.length()).min(*limits::FAULT.end()),
+            offset: (offset + fault.length()).min(*limits::FAULT.end()),
         },
     };
-    Fault { start, kind: FaultKind::Outage { length: Duration::ZERO } }
+    Fault::outage(Duration::ZERO).starting(start)
 }
 
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier
@@ -235,23 +195,24 @@ pub fn suspects(setup: &Setup) -> Vec<Cause> {
         .filter(|key| ![&fixed[..], &bugs, &likely].iter().any(|keys| keys.contains(key)));
     let is_changed =
         |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
-    let mut faults = setup.faults();
-    faults.sort_by_key(|fault| fault.kind.length());
+    let mut faults = setup.faults().to_vec();
+    faults.sort_by_key(|fault| fault.length());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
         .chain(likely.into_iter().chain(others).filter(is_changed).map(Cause::Setting))
         .collect()
 }
 
-fn causes(trace: &Trace, harm: Harm, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
+fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
     let known = all_causes(worse);
     let run = |causes: &[Cause]| reruns.without(causes);
     // One fault can mask another. So the causes have to work together with the known ones too.
     let cures = |causes: &[Cause]| {
-        !harm.is_in(&run(causes))
+        !does_harm(harm, &run(causes))
             && (known.is_empty() || {
                 let outcome = run(&[&known, causes].concat());
-                !harm.is_in(&outcome) && worse.iter().all(|finding| !finding.harm.is_in(&outcome))
+                !does_harm(harm, &outcome)
+                    && worse.iter().all(|finding| !does_harm(finding.harm, &outcome))
             })
     };
     let suspects = suspects(&trace.setup);
@@ -262,9 +223,9 @@ fn causes(trace: &Trace, harm: Harm, worse: &[Finding], reruns: &Reruns) -> Vec<
 }
 
 /// The faults that all have to go for a harm to go. Empty if it needs no fault.
-fn redundant_faults(harm: Harm, reruns: &Reruns) -> Vec<Cause> {
+fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
     let faults: Vec<Cause> = suspects(reruns.setup).into_iter().filter(Cause::is_fault).collect();
-    let cures = |causes: &[Cause]| !harm.is_in(&reruns.without(causes));
+    let cures = |causes: &[Cause]| !does_harm(harm, &reruns.without(causes));
     if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
 }
 
@@ -331,9 +292,9 @@ fn first_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
     Some([pair[0].client, pair[1].client])
 }
 
-/// The clients whose writes or other events prove a fact.
-fn involved(trace: &Trace, fact: Fact) -> Vec<ClientId> {
-    let proofs = trace.proofs().into_iter().filter(|proof| proof.fact == fact);
+/// The clients whose writes or other events prove a property.
+fn involved(trace: &Trace, property: Property) -> Vec<ClientId> {
+    let proofs = trace.proofs().into_iter().filter(|proof| proof.property == property);
     let writer = |event: usize| match trace.events[event].kind {
         EventKind::WriteAccepted { write, .. } => Some(write.client),
         _ => trace.events[event].client(),

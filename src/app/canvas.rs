@@ -33,7 +33,7 @@ pub fn Canvas(
             return;
         };
         let paint = |picture: &Picture, theme| {
-            paint_scaled(
+            paint(
                 &canvas,
                 (picture.width, picture.height),
                 &picture.shapes,
@@ -73,8 +73,8 @@ pub fn theme() -> Signal<Theme> {
     Signal::derive(move || if is_dark.get() { Theme::Dark } else { Theme::Light })
 }
 
-/// The same, with `ratio` pixels of the canvas for each CSS pixel.
-pub fn paint_scaled(
+/// Paints shapes on a canvas of a size in CSS pixels, with `ratio` real pixels for each of them.
+pub fn paint(
     canvas: &web_sys::HtmlCanvasElement,
     (width, height): (f64, f64),
     shapes: &[Shape],

@@ -6,7 +6,7 @@ use super::live::Live;
 use super::page::Page;
 use super::share::copy;
 use crate::link::Query;
-use crate::tools::choose::{Harm, Have, Syntax, System, Target, choose, highlight, timeout};
+use crate::tools::choose::{Have, Stake, Syntax, System, Target, choose, highlight, timeout};
 
 /// Three choices, and what we recommend then. The lock service is that of the run above, until a
 /// reader chooses another.
@@ -40,13 +40,13 @@ pub fn Choose(page: Page) -> impl IntoView {
         Some(["?", &query.print()].concat())
     };
     let says = RwSignal::new(String::new());
-    let harm = Harm::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
+    let harm = Stake::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
     let have = Have::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
     let target = Target::ALL.iter().map(|it| (it.word(), it.says())).collect::<Options>();
     let set = move |set: fn(&mut System, &str)| {
         move |word: String| system.update(|system| set(system, &word))
     };
-    let set_harm = set(|system, word| system.harm = Harm::from_word(word).unwrap_or(system.harm));
+    let set_harm = set(|system, word| system.harm = Stake::from_word(word).unwrap_or(system.harm));
     let set_have = set(|system, word| system.have = Have::from_word(word).unwrap_or(system.have));
     let set_target =
         set(|system, word| system.target = Target::from_word(word).unwrap_or(system.target));
@@ -55,7 +55,7 @@ pub fn Choose(page: Page) -> impl IntoView {
             "If two clients work at once, "
             <Pick name="harm" label="What happens if two work at once" words=harm now=move || system.get().harm.word() set=set_harm />
             ". I run " <Pick name="have" label="What I run" words=have now=move || system.get().have.word() set=set_have /> "."
-            <span hidden=move || system.get().harm == Harm::Time>
+            <span hidden=move || system.get().harm == Stake::Time>
                 " I write to "
                 <Pick name="target" label="Where I write" words=target now=move || system.get().target.word() set=set_target />
                 "."

@@ -43,13 +43,7 @@ pub fn blob(bytes: &[u8], kind: &str) -> Result<Blob, &'static str> {
 pub fn pixels(picture: &Picture, scale: f64) -> Result<(HtmlCanvasElement, Vec<u8>), &'static str> {
     let canvas: HtmlCanvasElement =
         document().create_element("canvas").map_err(|_| FAILED)?.unchecked_into();
-    canvas::paint_scaled(
-        &canvas,
-        (picture.width, picture.height),
-        &picture.shapes,
-        Theme::Light,
-        scale,
-    );
+    canvas::paint(&canvas, (picture.width, picture.height), &picture.shapes, Theme::Light, scale);
     let context: CanvasRenderingContext2d =
         canvas.get_context("2d").ok().flatten().ok_or(FAILED)?.unchecked_into();
     let image = context.get_image_data(0.0, 0.0, canvas.width().into(), canvas.height().into());

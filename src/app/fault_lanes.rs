@@ -9,7 +9,7 @@ use super::page::{Change, Page, Panel};
 use crate::link::schema;
 use crate::show::phrases::seconds;
 use crate::show::{Lane, Picture};
-use crate::sim::{Duration, Node, ServerId, Time, limits};
+use crate::sim::{Duration, Extent, Node, ServerId, Time, limits};
 use crate::tools::editor::{Sentence, Word, nearest, pressed, slide, victim_name, what_happens};
 
 /// The steps in which faults are moved in the picture.
@@ -194,7 +194,7 @@ fn End(editor: Editor, place: usize, is_end: bool) -> impl IntoView {
         })
     };
     let value = move || match said.get() {
-        Some(Sentence { length: Some(length), .. }) if is_end => length,
+        Some(Sentence { extent: Extent::For(length), .. }) if is_end => length,
         Some(Sentence { at: Some(at), .. }) => at.since(Time::ZERO),
         Some(_) | None => Duration::ZERO,
     };

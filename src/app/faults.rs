@@ -5,9 +5,9 @@ use leptos::prelude::*;
 use super::browser;
 use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
-use crate::explore::search::{Bounds, SearchedFault};
+use crate::explore::search::Bounds;
 use crate::link::{Kind, Value, faults};
-use crate::sim::{Duration, Fault, Node, Params, Time, limits};
+use crate::sim::{Duration, Extent, Fault, Node, Params, Time, limits};
 use crate::tools::editor::{
     FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victim_name, victims,
     what_happens,
@@ -58,7 +58,7 @@ pub fn Faults(
 ) -> impl IntoView {
     let limited = move |times: FaultTimes| match bounds {
         Some(Bounds { max_faults, kinds, .. }) => {
-            times.limited(max_faults.into(), |kind| kinds.contains(SearchedFault::of(kind)))
+            times.limited(max_faults.into(), |kind| kinds.contains(kind))
         }
         None => times,
     };
@@ -125,14 +125,14 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
         None => Vec::new(),
     };
     let lengths = move || match said.get() {
-        Some(Sentence { joint: "by", .. }) => limits::JUMP,
+        Some(Sentence { extent: Extent::By(_), .. }) => limits::JUMP,
         Some(_) | None => limits::FAULT,
     };
-    let length = move || said.get().and_then(|said| said.length);
-    let joint = move || match said.get().map_or("", |said| said.joint) {
-        "" => String::new(),
-        joint if length().is_none() => format!(" {joint}"),
-        joint => format!(" {joint} "),
+    let length = move || said.get().and_then(|said| said.extent.amount());
+    let joint = move || match said.get().map(|said| said.extent) {
+        Some(Extent::For(_)) => " for ",
+        Some(Extent::By(_)) => " by ",
+        Some(Extent::Instant | Extent::Forever) | None => "",
     };
     // A fault can come too late for the one to whom it happens.
     let late = move || {
@@ -309,7 +309,7 @@ fn AsText(editor: Editor) -> impl IntoView {
                 prop:value=printed
                 on:change:target=move |event| enter(event.target().value())
             ></textarea>
-            <p class="small">"Each is written as in "<code>{faults::ALLOWED}</code>"."</p>
+            <p class="small">"Each is written as in "<code>{faults::allowed()}</code>"."</p>
         </details>
     }
 }

@@ -15,10 +15,11 @@ use indicatif::ProgressBar;
 use lock_simulator::course::{Exercise, Grade, Grading};
 use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
 use lock_simulator::explore::search::{
-    Bounds, Findings, Kinds, Search, SearchSummary, Violation, runs,
+    Bounds, Findings, Kinds, Scope, Search, SearchSummary, runs,
 };
 use lock_simulator::link::{Query, library};
 use lock_simulator::show::{self, Picture, Place, Scene, Theme, export, file, phrases, words};
+use lock_simulator::sim::Property;
 use serde_json::json;
 
 /// A search shows its progress once it has taken this long.
@@ -66,7 +67,7 @@ enum Command {
         link: Link,
         /// What to look for. The default is lost-update, or duplicate for a scheduled job.
         #[arg(long, value_parser = violations())]
-        bad: Option<Violation>,
+        bad: Option<Property>,
         /// How many faults to add at most, from 0 to 4.
         #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
@@ -114,9 +115,9 @@ fn main() -> ExitCode {
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => text_line(&limits(&link.query, format)),
         Command::Search { link, bad, faults, kinds, budget, format } => {
-            let bad = bad.unwrap_or(Violation::worst(link.query.params.workload));
-            let kinds = kinds.unwrap_or(bad.usual_kinds());
-            let bounds = Bounds { violation: bad, max_faults: faults, kinds };
+            let bad = bad.unwrap_or(Property::worst(link.query.params.workload));
+            let kinds = kinds.unwrap_or(Kinds::usual(bad));
+            let bounds = Bounds { property: bad, max_faults: faults, kinds };
             text_line(&search(&link.query, bounds, budget, format))
         }
     };
@@ -152,10 +153,11 @@ fn parse_link(link: &str) -> Result<Query, String> {
     if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
 
-fn violations() -> impl TypedValueParser<Value = Violation> {
-    let values =
-        Violation::ALL.iter().map(|bad| PossibleValue::new(bad.word()).help(bad.in_words()));
-    PossibleValuesParser::new(values).try_map(|word| Bounds::read_violation(&word))
+fn violations() -> impl TypedValueParser<Value = Property> {
+    let values = Property::SEARCHABLE
+        .iter()
+        .map(|bad| PossibleValue::new(bad.word()).help(words::property_clause(*bad)));
+    PossibleValuesParser::new(values).try_map(|word| Bounds::read_property(&word))
 }
 
 /// The bytes to print, or why there are none.
@@ -256,7 +258,7 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
             plain(&format!(
                 "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
                 summary.asked,
-                bounds.violation.in_words(),
+                words::property_clause(bounds.property),
                 summary.answer.in_words(),
                 summary.words
             ))
@@ -264,12 +266,12 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
         Format::Json => {
             let json = json!({
                 "query": query.print(),
-                "bad": bounds.violation.word(),
+                "bad": bounds.property.word(),
                 "answer": found.answer().in_words().to_lowercase(),
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),
-                "bounds": bounds.in_words(&setup),
+                "bounds": Scope::new(&setup, bounds).in_words(),
                 "counterexample": found.query(),
             });
             format!("{json:#}")

@@ -2,18 +2,19 @@
 
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
-use crate::explore::search::SearchedFault::{
+use crate::explore::search::{Bounds, Kinds};
+use crate::link::schema::{LEASE, MARK, STORAGE};
+use crate::sim::FaultKind::{
     Back, Crash, Delay, Failover, Hang, Jump, Lose, Outage, Partition, Pause, Restart, Split, Stop,
 };
-use crate::explore::search::Violation::{Duplicate, LeaseOverlap, LostUpdate, Stepdown, Stuck};
-use crate::explore::search::{Bounds, Kinds, SearchedFault, Violation};
-use crate::link::schema::{LEASE, MARK, STORAGE};
+use crate::sim::Property::{Duplicate, LeaseOverlap, LostUpdate, Stepdown, Stuck};
+use crate::sim::{FaultKind, Property};
 
 /// Listed here, so that a new default of the search does not change anybody's homework.
-const COMMON: &[SearchedFault] = &[Pause, Crash, Delay, Partition, Jump, Restart, Failover];
+const COMMON: &[FaultKind] = &[Pause, Crash, Delay, Partition, Jump, Restart, Failover];
 
-const fn bounds(violation: Violation, max_faults: u8, kinds: &[SearchedFault]) -> Bounds {
-    Bounds { violation, max_faults, kinds: Kinds::of(kinds) }
+const fn bounds(property: Property, max_faults: u8, kinds: &[FaultKind]) -> Bounds {
+    Bounds { property, max_faults, kinds: Kinds::of(kinds) }
 }
 
 /// All exercises. Links name them by their place, from 1, so new ones go at the end.

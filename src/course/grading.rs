@@ -2,12 +2,12 @@
 
 use super::{Exercise, Goal};
 use crate::explore::limits::{ASSUMPTIONS, Report, worst_freeze};
-use crate::explore::search::{Bounds, Search, SearchAnswer, SearchSummary, Violation, runs};
+use crate::explore::search::{Bounds, Search, SearchAnswer, SearchSummary, runs};
 use crate::link::Query;
 use crate::show::phrases::seconds;
-use crate::show::words::capital;
+use crate::show::words::{capital, property_clause};
 use crate::show::{Run, verdict};
-use crate::sim::{FaultList, Params, Setup};
+use crate::sim::{FaultList, Params, Property, Setup};
 
 /// The result of an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -107,10 +107,10 @@ impl Grading {
     }
 }
 
-fn of_attack(setup: Setup, Bounds { violation, .. }: Bounds) -> Grade {
+fn of_attack(setup: Setup, Bounds { property, .. }: Bounds) -> Grade {
     let run = Run::of(setup);
-    let (is_solved, verdict) = (violation.is_in(&run.trace.outcome), verdict(&run));
-    if violation != Violation::LeaseOverlap {
+    let (is_solved, verdict) = (property.is_in(&run.trace.outcome), verdict(&run));
+    if property != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason);
     }
     // Lost data would head the verdict, and is not what was asked for.
@@ -125,8 +125,8 @@ fn of_search(goal: Goal, setup: &Setup, search: &Search) -> Grade {
     let is_claim = matches!(goal, Goal::Break(_));
     if found.answer() == SearchAnswer::No {
         let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
-        let (tried, violation) = (runs(found.runs), search.bounds().violation.in_words());
-        let reason = format!("The search tried {tried}. It found none in which {violation}.");
+        let (tried, property) = (runs(found.runs), property_clause(search.bounds().property));
+        let reason = format!("The search tried {tried}. It found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
     match found.counterexample {

@@ -9,7 +9,7 @@ mod grading;
 pub use exercises::EXERCISES;
 pub use grading::{Grade, Grading};
 
-use crate::explore::search::{Bounds, SearchedFault};
+use crate::explore::search::Bounds;
 use crate::link::{KEYS, Key, Query, faults, schema};
 use crate::show::phrases::number;
 use crate::show::words::list;
@@ -37,7 +37,7 @@ pub struct Exercise {
 /// What counts as solved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Goal {
-    /// Cause the violation with faults within the bounds, or rightly say that this is impossible.
+    /// Cause the property with faults within the bounds, or rightly say that this is impossible.
     Break(Bounds),
     /// Choose settings for which a search within the bounds finds nothing.
     Defend(Bounds),
@@ -94,7 +94,7 @@ impl Exercise {
         }
         let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
         let all = setup.faults();
-        if let Some(fault) = all.iter().find(|it| !kinds.contains(SearchedFault::of(&it.kind))) {
+        if let Some(fault) = all.iter().find(|it| !kinds.contains(it.kind)) {
             let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
             let (fault, allowed) = (faults::print_fault(fault), list(&allowed));
             return Some(format!("faults={fault}: this exercise allows only {allowed}."));

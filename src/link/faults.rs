@@ -8,33 +8,22 @@
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
 use crate::sim::{
-    Anchor, ClientId, Direction, Fault, FaultKind, FaultList, Params, Route, ServerId, Start, Time,
+    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Params, Route, ServerId, Start, Target,
+    TargetKind, Time, limits,
 };
 
 use super::value::{parse_seconds, print_seconds};
 
 /// What is allowed, in words that follow "it takes".
-pub const ALLOWED: &str = "pause:A:work~0.25:8, crash:A:2, delay:A-storage:write:8, \
-                           lose:service-A:0, cut:A-service:2:7, jump:redis2:1.5:10, back:A:1:6, \
-                           crash:redis3:4:2, failover:service:1, split:A:1:10, outage:service:7:14, hang:A:1, stop:A:6 or \
-    revoke:A:3, up to 16 of them with commas between";
+pub fn allowed() -> String {
+    let examples: Vec<&str> = FaultKind::ALL.iter().map(|kind| kind.rules().example).collect();
+    format!("{}, up to {} of them with commas between", examples.join(", "), FaultList::MOST)
+}
 
-/// The words for the kinds of faults.
-const KINDS: &[&str] =
-    &[PAUSE, CRASH, DELAY, LOSE, CUT, JUMP, BACK, FAILOVER, SPLIT, OUTAGE, HANG, STOP, REVOKE];
-const PAUSE: &str = "pause";
-const CRASH: &str = "crash";
-const DELAY: &str = "delay";
-const LOSE: &str = "lose";
-const CUT: &str = "cut";
-const JUMP: &str = "jump";
-const BACK: &str = "back";
-const FAILOVER: &str = "failover";
-const SPLIT: &str = "split";
-const OUTAGE: &str = "outage";
-const HANG: &str = "hang";
-const STOP: &str = "stop";
-const REVOKE: &str = "revoke";
+/// The word for a kind in links. A restart shares `crash` with the crash of a client.
+fn word(kind: FaultKind) -> &'static str {
+    kind.rules().example.split(':').next().unwrap_or_default()
+}
 
 /// How many letters of a word are enough to tell it from the others.
 const ENOUGH: usize = 2;
@@ -52,9 +41,9 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
     let mut list = FaultList::default();
     let mut wrong = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
-        let fault = parse_fault(entry).filter(Fault::is_in_range);
-        if !fault.is_some_and(|fault| list.push(fault)) {
-            wrong.push((index + 1, entry));
+        match parse_fault(entry).filter(limits::allow).and_then(|fault| list.with(fault)) {
+            Some(longer) => list = longer,
+            None => wrong.push((index + 1, entry)),
         }
     }
     (list, wrong)
@@ -88,52 +77,44 @@ fn parse_fault(entry: &str) -> Option<Fault> {
     if parts.next().is_some() {
         return None;
     }
-    let (here, there) = place.split_once('-').unwrap_or((place, ""));
-    let [here, there] = [here, there].map(|end| full(end, &[SERVICE, STORAGE]).unwrap_or(end));
-    let kind = match (full(kind, KINDS)?, client(here), there) {
-        (PAUSE, Some(client), "") => FaultKind::Pause { client, length: length? },
-        (CRASH, Some(client), "") if length.is_none() => FaultKind::Crash { client },
-        (CRASH, None, "") => FaultKind::ServerCrash { server: server(here)?, down: length },
-        (DELAY, ..) => {
-            let (client, route) = route(here, there)?;
-            FaultKind::Delay { client, route, by: Some(length?) }
-        }
-        (LOSE, ..) if length.is_none() => {
-            let (client, route) = route(here, there)?;
-            FaultKind::Delay { client, route, by: None }
-        }
-        (CUT, Some(client), SERVICE) => FaultKind::Partition { client, server: None, length },
-        (CUT, Some(client), there) => {
-            FaultKind::Partition { client, server: Some(server(there)?), length }
-        }
-        (JUMP, None, "") => FaultKind::Jump { server: server(here)?, by: length? },
-        (JUMP, Some(client), "") => {
-            FaultKind::SetClock { client, to: Direction::Ahead, by: length? }
-        }
-        (BACK, Some(client), "") => {
-            FaultKind::SetClock { client, to: Direction::Back, by: length? }
-        }
-        (SPLIT, Some(client), "") => FaultKind::Split { client, length },
-        (OUTAGE, None, "") if here == SERVICE => FaultKind::Outage { length: length? },
-        (HANG, Some(client), "") => FaultKind::Hang { client, length },
-        (STOP, Some(client), "") if length.is_none() => FaultKind::Stop { client },
-        (REVOKE, Some(client), "") if length.is_none() => FaultKind::Revoke { client },
-        (FAILOVER, None, "") if here == SERVICE && length.is_none() => FaultKind::Failover,
-        _ => return None,
-    };
-    Some(Fault { start: parse_start(start, kind.client().unwrap_or(ClientId::A))?, kind })
+    let named = FaultKind::ALL.iter().filter(|it| full(kind, &[word(**it)]).is_some());
+    named.into_iter().find_map(|&kind| {
+        let rules = kind.rules();
+        let target = rules.targets.iter().find_map(|it| parse_target(place, *it))?;
+        let fits = |extent: &&Extent| extent.amount().is_some() == length.is_some();
+        let extent = rules.extents.iter().find(fits)?.with_amount(length.unwrap_or_default());
+        let start = parse_start(start, target.client().unwrap_or(ClientId::A))?;
+        Some(Fault { kind, target, start, extent })
+    })
 }
 
-/// The way of a message from one end to the other, and its client.
-fn route(from: &str, to: &str) -> Option<(ClientId, Route)> {
-    let servers = |end: &str| if end == SERVICE { Some(None) } else { server(end).map(Some) };
-    match (client(from), client(to)) {
-        (Some(client), None) if to == STORAGE => Some((client, Route::ToStorage)),
-        (Some(client), None) => Some((client, Route::ToService(servers(to)?))),
-        (None, Some(client)) if from == STORAGE => Some((client, Route::FromStorage)),
-        (None, Some(client)) => Some((client, Route::FromService(servers(from)?))),
-        (Some(_), Some(_)) | (None, None) => None,
+fn parse_target(text: &str, kind: TargetKind) -> Option<Target> {
+    let (here, there) = text.split_once('-').unwrap_or((text, ""));
+    let [here, there] = [here, there].map(|end| full(end, &[SERVICE, STORAGE]).unwrap_or(end));
+    match kind {
+        TargetKind::Connection => Some(Target::Connection(client(here)?, servers(there)?)),
+        TargetKind::Message => message(here, there),
+        _ if !there.is_empty() => None,
+        TargetKind::Client => client(here).map(Target::Client),
+        TargetKind::Server => server(here).map(Target::Server),
+        TargetKind::Service => (here == SERVICE).then_some(Target::Service),
     }
+}
+
+/// The next message from one end to the other.
+fn message(from: &str, to: &str) -> Option<Target> {
+    Some(match (client(from), client(to)) {
+        (Some(client), None) if to == STORAGE => Target::Message(client, Route::ToStorage),
+        (Some(client), None) => Target::Message(client, Route::ToService(servers(to)?)),
+        (None, Some(client)) if from == STORAGE => Target::Message(client, Route::FromStorage),
+        (None, Some(client)) => Target::Message(client, Route::FromService(servers(from)?)),
+        (Some(_), Some(_)) | (None, None) => return None,
+    })
+}
+
+/// One lock server, or with the inner `None` all of them.
+fn servers(text: &str) -> Option<Option<ServerId>> {
+    if text == SERVICE { Some(None) } else { server(text).map(Some) }
 }
 
 fn parse_start(text: &str, client: ClientId) -> Option<Start> {
@@ -185,37 +166,16 @@ fn write(fault: &Fault, letters: usize) -> String {
     let cut = |word: &'static str| word.get(..letters).unwrap_or(word);
     let name = |server: ServerId| [cut(SERVER), &server.number().to_string()].concat();
     let end = |server: Option<ServerId>| server.map_or(cut(SERVICE).into(), name);
-    let link = |client: ClientId, end: &str| [&client.to_string(), "-", end].concat();
-    let back = |end: &str, client: ClientId| [end, "-", &client.to_string()].concat();
-    let (word, place, length) = match fault.kind {
-        FaultKind::Pause { client, length } => (PAUSE, client.to_string(), Some(length)),
-        FaultKind::Crash { client } => (CRASH, client.to_string(), None),
-        FaultKind::Delay { client, route, by } => {
-            let place = match route {
-                Route::ToStorage => link(client, cut(STORAGE)),
-                Route::FromStorage => back(cut(STORAGE), client),
-                Route::ToService(server) => link(client, &end(server)),
-                Route::FromService(server) => back(&end(server), client),
-            };
-            (if by.is_some() { DELAY } else { LOSE }, place, by)
+    let place = match fault.target {
+        Target::Client(client) => client.to_string(),
+        Target::Connection(client, server) | Target::Message(client, Route::ToService(server)) => {
+            format!("{client}-{}", end(server))
         }
-        FaultKind::Partition { client, server, length } => {
-            (CUT, link(client, &end(server)), length)
-        }
-        FaultKind::Jump { server, by } => (JUMP, name(server), Some(by)),
-        FaultKind::ServerCrash { server, down } => (CRASH, name(server), down),
-        FaultKind::SetClock { client, to: Direction::Ahead, by } => {
-            (JUMP, client.to_string(), Some(by))
-        }
-        FaultKind::SetClock { client, to: Direction::Back, by } => {
-            (BACK, client.to_string(), Some(by))
-        }
-        FaultKind::Outage { length } => (OUTAGE, cut(SERVICE).into(), Some(length)),
-        FaultKind::Hang { client, length } => (HANG, client.to_string(), length),
-        FaultKind::Stop { client } => (STOP, client.to_string(), None),
-        FaultKind::Revoke { client } => (REVOKE, client.to_string(), None),
-        FaultKind::Failover => (FAILOVER, cut(SERVICE).into(), None),
-        FaultKind::Split { client, length } => (SPLIT, client.to_string(), length),
+        Target::Message(client, Route::FromService(server)) => format!("{}-{client}", end(server)),
+        Target::Message(client, Route::ToStorage) => format!("{client}-{}", cut(STORAGE)),
+        Target::Message(client, Route::FromStorage) => format!("{}-{client}", cut(STORAGE)),
+        Target::Server(server) => name(server),
+        Target::Service => end(None),
     };
     let start = match fault.start {
         Start::At(at) => print_seconds(at.since(Time::ZERO)),
@@ -224,8 +184,12 @@ fn write(fault: &Fault, letters: usize) -> String {
             [cut(anchor.word()), "~", &print_seconds(offset)].concat()
         }
     };
-    let length = length.map(|length| [":", &print_seconds(length)].concat()).unwrap_or_default();
-    [cut(word), ":", &place, ":", &start, &length].concat()
+    let length = fault
+        .extent
+        .amount()
+        .map(|length| [":", &print_seconds(length)].concat())
+        .unwrap_or_default();
+    [cut(word(fault.kind)), ":", &place, ":", &start, &length].concat()
 }
 
 #[cfg(test)]
@@ -314,10 +278,11 @@ mod tests {
     }
 
     #[test]
-    fn every_example_of_what_is_allowed_is_allowed() {
-        let examples = ALLOWED.split([',', ' ']).filter(|word| word.contains(':'));
-        for example in examples {
-            assert_eq!(parse(example).1, [], "{example}");
+    fn the_example_of_each_kind_is_of_that_kind_also_with_words_of_two_letters() {
+        for &kind in FaultKind::ALL {
+            let (list, _) = parse(kind.rules().example);
+            assert_eq!(list.first().map(|fault| fault.kind), Some(kind));
+            assert_eq!(parse(&print_short(&list)).0, list, "{kind:?}");
         }
     }
 }

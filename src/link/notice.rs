@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::faults::ALLOWED;
+use super::faults;
 use super::schema::COMPARE;
 use crate::sim::{Conflict, Policy, ServiceKind};
 
@@ -108,7 +108,8 @@ impl Notice {
                 format!("{key}={value} is not possible: it takes {allowed}.")
             }
             Notice::BadFault { place, entry } => format!(
-                "Entry {place} of faults, {entry}, is not possible: entries are like {ALLOWED}."
+                "Entry {place} of faults, {entry}, is not possible: entries are like {}.",
+                faults::allowed()
             ),
             Notice::Absent { entry } => format!(
                 "{entry} in faults needs a client or a server that does not take part in this run."

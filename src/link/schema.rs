@@ -256,7 +256,7 @@ fn releases(params: &Params) -> bool {
 
 /// Whether a client is shut down.
 fn has_stop(params: &Params) -> bool {
-    let is_listed = params.faults.iter().any(|fault| matches!(fault.kind, FaultKind::Stop { .. }));
+    let is_listed = params.faults.iter().any(|fault| fault.kind == FaultKind::Stop);
     params.scenario == Scenario::Stop || params.scenario == Scenario::Custom && is_listed
 }
 

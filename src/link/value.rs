@@ -231,7 +231,7 @@ Kind::SecondsOr(range, word) => format!("{word}, or {}", Kind::Seconds(range.clo
             Kind::Millis(_) => format!("{} milliseconds", self.range()),
             Kind::Integer(_) => format!("a whole number from {}", self.range()),
             Kind::Switch => "on or off".into(),
-            Kind::Faults => faults::ALLOWED.into(),
+            Kind::Faults => faults::allowed(),
             Kind::Starts => "up to five moments with commas between, from 0 to 48h".into(),
             Kind::Controls => {
                 "none, or names of controls with commas between, such as service:locked,pause,player".into()

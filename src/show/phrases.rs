@@ -5,7 +5,8 @@ use crate::link::schema::PAUSE;
 use crate::show::words::names::MOST_IN_SECONDS;
 use crate::show::words::{clients, exact, list, receiver_name, service_name, unbroken};
 use crate::sim::{
-    ClientId, Duration, Fault, FaultKind, Params, Policy, Scenario, Setup, Workload, Write,
+    ClientId, Duration, Extent, Fault, FaultKind, Params, Policy, Scenario, Setup, Target,
+    Workload, Write,
 };
 
 /// A length with its unit: two decimals below ten seconds, one above.
@@ -112,11 +113,20 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
 }
 
 fn own_faults(params: &Params) -> String {
-    match params.faults.iter().as_slice() {
-        [Fault { kind: FaultKind::Pause { client, length }, .. }] => {
+    match params.faults.as_ref() {
+        [
+            Fault {
+                kind: FaultKind::Pause,
+                target: Target::Client(client),
+                extent: Extent::For(length),
+                ..
+            },
+        ] => {
             format!("{client} freezes for {}", seconds(*length))
         }
-        [Fault { kind: FaultKind::Crash { client }, .. }] => format!("only {client} crashes"),
+        [Fault { kind: FaultKind::Crash, target: Target::Client(client), .. }] => {
+            format!("only {client} crashes")
+        }
         [_] => "one fault happens".into(),
         many => format!("{} faults happen", number(many.len())),
     }
@@ -124,10 +134,17 @@ fn own_faults(params: &Params) -> String {
 
 /// The faults of a custom run whose sentence begins with A's work. It follows the length.
 pub fn besides_work(params: &Params) -> String {
-    match params.faults.iter().as_slice() {
+    match params.faults.as_ref() {
         _ if params.scenario != Scenario::Custom || !params.is_pause_work() => String::new(),
         [] => String::new(),
-        [Fault { kind: FaultKind::Pause { client: ClientId::A, length }, .. }] => {
+        [
+            Fault {
+                kind: FaultKind::Pause,
+                target: Target::Client(ClientId::A),
+                extent: Extent::For(length),
+                ..
+            },
+        ] => {
             format!(" and freezes for {}", seconds(*length))
         }
         _ => format!(" and {}", own_faults(params)),

@@ -6,8 +6,8 @@ use super::run::{NEVER, Run, ServiceFaultKind};
 use crate::link::Query;
 use crate::link::library::refusal;
 use crate::sim::{
-    ClientId, Duration, Ending, Fault, FaultKind, Outcome, OutcomeClass, Params, Policy, Pool,
-    Renewal, Setup, Start, Unlock,
+    ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Params, Policy, Pool, Renewal, Setup,
+    Start, Unlock,
 };
 
 /// Suggested lengths are multiples of this.
@@ -150,14 +150,10 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     }
     candidates.extend(run.tries().find_map(|client| {
         let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
-        let kill = Fault {
-            start: Start::At(hang.from + lease),
-            kind: FaultKind::Crash { client: client.id },
-        };
-        let mut custom = run.setup().as_custom();
-        custom.faults.push(kill).then(|| {
-            (format!("let a health check kill {} after {}", client.id, seconds(lease)), custom)
-        })
+        let kill = Fault::crash(client.id).starting(Start::At(hang.from + lease));
+        let custom = run.setup().as_custom();
+        let how = format!("let a health check kill {} after {}", client.id, seconds(lease));
+        Some((how, Params { faults: custom.faults.with(kill)?, ..custom }))
     }));
     candidates
 }
@@ -168,7 +164,7 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
         .setup()
         .faults()
         .iter()
-        .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.kind.length());
+        .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.length());
     // client-go tries only once per interval, and its default interval grows with the lease.
     let retry = match params.is_timed_by_waiters() {
         true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),

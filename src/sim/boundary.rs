@@ -1,6 +1,6 @@
 //! Finds the values of one setting at which a run begins to end differently.
 
-use super::outcome::OutcomeClass;
+use super::property::OutcomeClass;
 use super::time::Duration;
 
 /// How exactly a boundary is found.

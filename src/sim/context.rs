@@ -58,7 +58,7 @@ impl Faults {
         let horizon = (Time::ZERO + aftermath).max(setup.last_start() + aftermath / 2);
         Faults {
             scheduled: vec![false; list.len()],
-            list: list.into(),
+            list: list[..].into(),
             horizon,
             aftermath,
             last: None,
@@ -93,7 +93,7 @@ impl Faults {
             }
             if let Some(at) = due(fault.start) {
                 self.scheduled[number] = true;
-                self.horizon = self.horizon.max(at + fault.kind.length() + self.aftermath);
+                self.horizon = self.horizon.max(at + fault.length() + self.aftermath);
                 event_queue.schedule(at, Scheduled::FaultBegins(number));
             }
         }

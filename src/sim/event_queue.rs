@@ -2,7 +2,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use super::fault::FaultKind;
+use super::fault::{FaultKind, Target};
 use super::message::Envelope;
 use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
@@ -15,8 +15,8 @@ const CROWDED: usize = 256;
 pub enum Scheduled {
     /// The fault with this number in the setup's list begins.
     FaultBegins(usize),
-    /// A fault of this kind ends.
-    FaultEnds(FaultKind),
+    /// A fault of this kind ends on a target.
+    FaultEnds(FaultKind, Target),
     /// A message arrives.
     Arrives(Envelope),
     /// A server looks whether the lease or key of a client is over.
@@ -49,7 +49,7 @@ impl Scheduled {
     /// Faults come first within a microsecond, then the nodes in their order.
     fn rank(&self) -> u64 {
         let node = match *self {
-            Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => return 0,
+            Scheduled::FaultBegins(_) | Scheduled::FaultEnds(..) => return 0,
             Scheduled::Arrives(envelope) => envelope.to,
             Scheduled::LeaseCheck(server, _) => Node::Server(server),
             Scheduled::LockDelayCheck => Node::Server(ServerId::FIRST),

@@ -1,232 +1,192 @@
-//! What goes wrong in a run, as data. A scenario is a list of these, and may also change what a
-//! client does.
+//! What goes wrong in a run, as data. Every fault has the same four parts, and
+//! [`FaultKind::rules`] says which of them go together.
+
+use std::ops::Deref;
 
 use serde::Serialize;
 
-use super::limits;
-use super::node::{ClientId, ServerId};
+use super::node::{ClientId, Node, ServerId};
 use super::time::{Duration, Time};
 
-/// One thing that goes wrong.
+/// One thing that goes wrong. A fault whose parts do not go together has no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Fault {
-    /// When it begins.
-    pub start: Start,
     /// What goes wrong.
     pub kind: FaultKind,
+    /// What it hits.
+    pub target: Target,
+    /// When it begins.
+    pub start: Start,
+    /// How long it lasts, or how far it goes.
+    pub extent: Extent,
+}
+
+super::choice::choices! {
+    /// What can go wrong. [`FaultKind::rules`] has a row for each.
+    FaultKind {
+        /// A client does nothing at all for a while: a garbage collection, a suspended machine.
+        Pause = "pause",
+        /// A client dies and does not come back.
+        Crash = "crash",
+        /// The next message on a route takes longer.
+        Delay = "delay",
+        /// A client and a lock server cannot talk, in either direction.
+        Partition = "cut",
+        /// The wall clock of a client or of a lock server is set ahead.
+        Jump = "jump",
+        /// A server that holds keys dies. If it comes back, it has lost its memory.
+        Restart = "restart",
+        /// The lock service loses its leader or its primary, and another takes its place.
+        Failover = "failover",
+        /// The next message on a route never arrives.
+        Lose = "lose",
+        /// The wall clock of a client is set back.
+        Back = "back",
+        /// A failover after which one client still talks to the old server. A leader without the
+        /// others can do nothing for it. A primary of Redis goes on as before.
+        Split = "split",
+        /// The lock service answers nobody, and forgets nothing. A service with a leader has lost
+        /// its quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
+        Outage = "outage",
+        /// A client's work stands still, and its library goes on renewing. A client that is not at
+        /// work hangs as soon as it is.
+        Hang = "hang",
+        /// A client is shut down in good order, and does not come back.
+        Stop = "stop",
+        /// A client's session is killed, or its key is deleted. Nobody tells it.
+        Revoke = "revoke",
+    }
+}
+
+/// What a fault hits.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Target {
+    /// The process of a client.
+    Client(ClientId),
+    /// A client's connection to one lock server, or with `None` to all of them.
+    Connection(ClientId, Option<ServerId>),
+    /// The next message that a client sends or gets on a route.
+    Message(ClientId, Route),
+    /// One lock server.
+    Server(ServerId),
+    /// The lock service as a whole.
+    Service,
+}
+
+impl Target {
+    /// The client that is hit, or that is at one end of what is hit.
+    pub fn client(self) -> Option<ClientId> {
+        match self {
+            Target::Client(id) | Target::Connection(id, _) | Target::Message(id, _) => Some(id),
+            Target::Server(_) | Target::Service => None,
+        }
+    }
+
+    /// The lock server that is involved, if it is a certain one.
+    pub fn server(self) -> Option<ServerId> {
+        match self {
+            Target::Connection(_, server) => server,
+            Target::Message(_, route) => route.server(),
+            Target::Server(server) => Some(server),
+            Target::Client(_) | Target::Service => None,
+        }
+    }
+
+    /// The node that suffers the fault. The first server stands for the whole service.
+    pub fn victim(self) -> Node {
+        self.client().map_or(Node::Server(self.server().unwrap_or(ServerId::FIRST)), Node::Client)
+    }
+
+    /// The client whose write this is, if it is one.
+    pub fn writer(self) -> Option<ClientId> {
+        if let Target::Message(client, Route::ToStorage) = self { Some(client) } else { None }
+    }
+}
+
+/// How long a fault lasts, or how far it goes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Extent {
+    /// It happens at once, and the system gets over it by itself.
+    Instant,
+    /// It lasts so long.
+    For(Duration),
+    /// It sets a clock by so much.
+    By(Duration),
+    /// It is never undone.
+    Forever,
+}
+
+impl Extent {
+    /// How long it lasts, if it ends after a set time.
+    pub fn length(self) -> Option<Duration> {
+        if let Extent::For(length) = self { Some(length) } else { None }
+    }
+
+    /// Its number, whether that is a length or a step of a clock.
+    pub fn amount(self) -> Option<Duration> {
+        match self {
+            Extent::For(amount) | Extent::By(amount) => Some(amount),
+            Extent::Instant | Extent::Forever => None,
+        }
+    }
+
+    /// The same with another number, if it has one.
+    #[must_use]
+    pub fn with_amount(self, amount: Duration) -> Extent {
+        match self {
+            Extent::For(_) => Extent::For(amount),
+            Extent::By(_) => Extent::By(amount),
+            Extent::Instant | Extent::Forever => self,
+        }
+    }
+
+    /// Whether both differ in their number at the most.
+    pub fn is_like(self, other: Extent) -> bool {
+        self.with_amount(Duration::ZERO) == other.with_amount(Duration::ZERO)
+    }
 }
 
 impl Fault {
-    /// Whether its start and its length are within their [`limits`].
-    pub(crate) fn is_in_range(&self) -> bool {
-        let start = match self.start {
-            Start::At(at) => at,
-            Start::After { offset, .. } => Time::ZERO + offset,
-        };
-        start <= limits::LATEST
-            && match self.kind {
-                FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => {
-                    limits::JUMP.contains(&by)
-                }
-                FaultKind::Pause { .. }
-                | FaultKind::Outage { .. }
-                | FaultKind::Crash { .. }
-                | FaultKind::Stop { .. }
-                | FaultKind::Revoke { .. }
-                | FaultKind::Delay { .. }
-                | FaultKind::Partition { .. }
-                | FaultKind::ServerCrash { .. }
-                | FaultKind::Failover
-                | FaultKind::Hang { .. }
-                | FaultKind::Split { .. } => limits::FAULT.contains(&self.kind.length()),
-            }
-    }
-}
-
-/// What goes wrong.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum FaultKind {
-    /// A client does nothing at all for a while: a garbage collection, a suspended machine.
-    Pause {
-        /// Who stops.
-        client: ClientId,
-        /// For how long.
-        length: Duration,
-    },
-    /// A client dies and does not come back.
-    Crash {
-        /// Who dies.
-        client: ClientId,
-    },
-    /// The next message that goes a certain way takes longer, or is lost.
-    Delay {
-        /// The client that sends it, or that it is for.
-        client: ClientId,
-        /// Which way.
-        route: Route,
-        /// How much longer than usual. If this is not given, the message is lost.
-        by: Option<Duration>,
-    },
-    /// A client and a lock server cannot talk, in either direction.
-    Partition {
-        /// One end of the link.
-        client: ClientId,
-        /// The other end, or all servers if none is given.
-        server: Option<ServerId>,
-        /// For how long; until the run ends, if it is not given.
-        length: Option<Duration>,
-    },
-    /// The wall clock of a lock server is set forward.
-    Jump {
-        /// Whose clock.
-        server: ServerId,
-        /// How far.
-        by: Duration,
-    },
-    /// The clock of a client is set. Whether its library goes by that clock depends on the service.
-    SetClock {
-        /// Whose clock.
-        client: ClientId,
-        /// Which way.
-        to: Direction,
-        /// How far.
-        by: Duration,
-    },
-    /// A server that holds keys dies, and comes back without its memory, if it does.
-    ServerCrash {
-        /// Which.
-        server: ServerId,
-        /// How long it is gone; for ever, if it is not given.
-        down: Option<Duration>,
-    },
-    /// The lock service loses its leader or its primary, and another takes its place.
-    Failover,
-    /// The same, but the old leader or primary lives on, and one of the clients still talks to it.
-    /// A leader without the others can do nothing for it. A primary of Redis goes on as before.
-    Split {
-        /// Who does not hear of the new one.
-        client: ClientId,
-        /// For how long; until the run ends, if it is not given.
-        length: Option<Duration>,
-    },
-    /// The lock service answers nobody, and forgets nothing. A service with a leader has lost its
-    /// quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
-    Outage {
-        /// For how long.
-        length: Duration,
-    },
-    /// A client's work stands still, and its library goes on renewing. A client that is not at work
-    /// hangs as soon as it is.
-    Hang {
-        /// Whose work.
-        client: ClientId,
-        /// For how long; for ever, if it is not given.
-        length: Option<Duration>,
-    },
-    /// A client is shut down in good order, and does not come back.
-    Stop {
-        /// Who.
-        client: ClientId,
-    },
-    /// A client's session is killed, or its key is deleted. Nobody tells it.
-    Revoke {
-        /// Whose.
-        client: ClientId,
-    },
-}
-
-impl FaultKind {
-    /// The client to which it happens. `None`: it happens to the lock service.
-    pub fn client(&self) -> Option<ClientId> {
-        match *self {
-            FaultKind::Pause { client, .. }
-            | FaultKind::Crash { client }
-            | FaultKind::Delay { client, .. }
-            | FaultKind::Partition { client, .. }
-            | FaultKind::SetClock { client, .. }
-            | FaultKind::Hang { client, .. }
-            | FaultKind::Split { client, .. }
-            | FaultKind::Stop { client }
-            | FaultKind::Revoke { client } => Some(client),
-            FaultKind::Jump { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Failover
-            | FaultKind::Outage { .. } => None,
-        }
+    /// A fault at the beginning of a run. [`Fault::starting`] moves it.
+    pub const fn new(kind: FaultKind, target: Target, extent: Extent) -> Fault {
+        Fault { kind, target, start: Start::At(Time::ZERO), extent }
     }
 
-    /// How long the fault lasts; zero for what happens in an instant or lasts to the end.
-    pub fn length(&self) -> Duration {
-        match *self {
-            FaultKind::Pause { length, .. } | FaultKind::Outage { length } => length,
-            FaultKind::Delay { by: length, .. }
-            | FaultKind::Partition { length, .. }
-            | FaultKind::ServerCrash { down: length, .. }
-            | FaultKind::Hang { length, .. }
-            | FaultKind::Split { length, .. } => length.unwrap_or_default(),
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::Failover => Duration::ZERO,
-        }
+    /// A freeze of a client at the beginning of a run.
+    pub const fn pause(client: ClientId, length: Duration) -> Fault {
+        Fault::new(FaultKind::Pause, Target::Client(client), Extent::For(length))
     }
 
-    /// Whether its length can be changed: that of a pause, of a message's delay, of a cut that is
-    /// mended, or of the life of an old leader.
-    pub fn has_variable_length(&self) -> bool {
-        match self {
-            FaultKind::Pause { .. }
-            | FaultKind::Outage { .. }
-            | FaultKind::Delay { by: Some(_), .. }
-            | FaultKind::Partition { length: Some(_), .. }
-            | FaultKind::Hang { length: Some(_), .. }
-            | FaultKind::Split { length: Some(_), .. } => true,
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { by: None, .. }
-            | FaultKind::Partition { length: None, .. }
-            | FaultKind::Hang { length: None, .. }
-            | FaultKind::Split { length: None, .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Failover => false,
-        }
+    /// A crash of a client at the beginning of a run.
+    pub const fn crash(client: ClientId) -> Fault {
+        Fault::new(FaultKind::Crash, Target::Client(client), Extent::Forever)
     }
 
-    /// The same with another length, if it [has a variable length](FaultKind::has_variable_length).
+    /// An outage of the lock service at the beginning of a run.
+    pub const fn outage(length: Duration) -> Fault {
+        Fault::new(FaultKind::Outage, Target::Service, Extent::For(length))
+    }
+
+    /// The same fault with another start.
     #[must_use]
-    pub fn lasting(self, length: Duration) -> FaultKind {
-        match self {
-            FaultKind::Pause { client, .. } => FaultKind::Pause { client, length },
-            FaultKind::Outage { .. } => FaultKind::Outage { length },
-            FaultKind::Hang { client, length: Some(_) } => {
-                FaultKind::Hang { client, length: Some(length) }
-            }
-            FaultKind::Delay { client, route, by: Some(_) } => {
-                FaultKind::Delay { client, route, by: Some(length) }
-            }
-            FaultKind::Partition { client, server, length: Some(_) } => {
-                FaultKind::Partition { client, server, length: Some(length) }
-            }
-            FaultKind::Split { client, length: Some(_) } => {
-                FaultKind::Split { client, length: Some(length) }
-            }
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { by: None, .. }
-            | FaultKind::Partition { length: None, .. }
-            | FaultKind::Hang { length: None, .. }
-            | FaultKind::Split { length: None, .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Failover => self,
-        }
+    pub fn starting(self, start: Start) -> Fault {
+        Fault { start, ..self }
+    }
+
+    /// The same fault with another number in its extent, if that has one.
+    #[must_use]
+    pub fn with_amount(self, amount: Duration) -> Fault {
+        Fault { extent: self.extent.with_amount(amount), ..self }
+    }
+
+    /// How long it lasts; zero unless it ends after a set time.
+    pub fn length(&self) -> Duration {
+        self.extent.length().unwrap_or_default()
+    }
+
+    /// Whether both are of one kind and hit the same.
+    pub fn is_like(&self, other: &Fault) -> bool {
+        (self.kind, self.target) == (other.kind, other.target)
     }
 }
 
@@ -306,10 +266,14 @@ super::choice::choices! {
     }
 }
 
-/// Fills the places of a list that are not taken.
-const NONE: Fault = Fault { start: Start::At(Time::ZERO), kind: FaultKind::Failover };
+impl Start {
+    /// As soon as a client first gets to a point of its job.
+    pub const fn on(client: ClientId, anchor: Anchor) -> Start {
+        Start::After { client, anchor, offset: Duration::ZERO }
+    }
+}
 
-/// A few faults, in the order in which a link lists them.
+/// At most [`FaultList::MOST`] faults, in the order in which a link lists them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct FaultList {
     list: [Fault; FaultList::MOST],
@@ -320,35 +284,49 @@ impl FaultList {
     /// How many faults there can be at the most.
     pub const MOST: usize = 16;
 
-    /// Adds a fault; false if there is no more room.
-    pub fn push(&mut self, fault: Fault) -> bool {
-        let Some(place) = self.list.get_mut(self.len) else {
-            return false;
-        };
-        *place = fault;
-        self.len += 1;
-        true
+    /// A list of these faults. `None` if they are too many.
+    pub fn of(faults: impl IntoIterator<Item = Fault>) -> Option<FaultList> {
+        faults.into_iter().try_fold(FaultList::default(), FaultList::with)
     }
 
-    /// The faults, in the order of the link.
-    pub fn iter(&self) -> std::slice::Iter<'_, Fault> {
-        self.list[..self.len].iter()
+    /// The list with one more fault at its end. `None` if it is full.
+    pub fn with(mut self, fault: Fault) -> Option<FaultList> {
+        *self.list.get_mut(self.len)? = fault;
+        self.len += 1;
+        Some(self)
+    }
+
+    /// The list in which each fault is replaced or left out. `change` gets its place too.
+    #[must_use]
+    pub fn filter_map(&self, change: impl Fn(usize, Fault) -> Option<Fault>) -> FaultList {
+        let mut changed = FaultList::default();
+        for fault in self.iter().enumerate().filter_map(|(place, fault)| change(place, *fault)) {
+            changed.list[changed.len] = fault;
+            changed.len += 1;
+        }
+        changed
+    }
+}
+
+impl Deref for FaultList {
+    type Target = [Fault];
+
+    fn deref(&self) -> &[Fault] {
+        &self.list[..self.len]
     }
 }
 
 impl Default for FaultList {
     fn default() -> FaultList {
-        FaultList { list: [NONE; FaultList::MOST], len: 0 }
+        FaultList { list: [Fault::outage(Duration::ZERO); FaultList::MOST], len: 0 }
     }
 }
 
-impl<'a> FromIterator<&'a Fault> for FaultList {
-    /// The first of some faults, as many as there is room for.
-    fn from_iter<I: IntoIterator<Item = &'a Fault>>(faults: I) -> FaultList {
-        let mut list = FaultList::default();
-        for fault in faults {
-            list.push(*fault);
-        }
+impl<const N: usize> From<[Fault; N]> for FaultList {
+    fn from(faults: [Fault; N]) -> FaultList {
+        const { assert!(N <= FaultList::MOST) };
+        let mut list = FaultList { len: N, ..FaultList::default() };
+        list.list[..N].copy_from_slice(&faults);
         list
     }
 }

@@ -20,6 +20,17 @@ struct ClientState {
     turn: u32,
 }
 
+/// What is wrong with the lock at one instant.
+#[derive(Clone, Copy)]
+pub(super) struct Overlaps {
+    /// Several clients believe that they hold it.
+    pub belief: bool,
+    /// Several may rely on it.
+    pub lease: bool,
+    /// A client that is dead holds it.
+    pub held_by_dead: bool,
+}
+
 /// Watches a run and judges it. Needs no memory of the events.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Judge {
@@ -64,16 +75,14 @@ impl Judge {
         &self.outcome
     }
 
-    /// Whether several clients believe now that they hold the lock, whether several may rely on
-    /// it, and whether one that is dead holds it.
-    pub(super) fn present_overlaps(&self) -> [bool; 3] {
+    pub(super) fn overlaps(&self) -> Overlaps {
         let count =
             |is: fn(&ClientState) -> bool| self.clients.iter().filter(|client| is(client)).count();
-        [
-            count(|client| client.believes) > 1,
-            count(|client| client.promised) > 1,
-            count(|client| client.holds && client.dead) > 0,
-        ]
+        Overlaps {
+            belief: count(|client| client.believes) > 1,
+            lease: count(|client| client.promised) > 1,
+            held_by_dead: count(|client| client.holds && client.dead) > 0,
+        }
     }
 
     /// Whether the e-mail of a period has arrived.
@@ -136,10 +145,10 @@ impl Judge {
         if passed.is_zero() {
             return;
         }
-        let [overlap, double, held_by_dead] = self.present_overlaps();
+        let Overlaps { belief, lease, held_by_dead } = self.overlaps();
         for (holds, length) in [
-            (overlap, &mut self.outcome.belief_overlap),
-            (double, &mut self.outcome.lease_overlap),
+            (belief, &mut self.outcome.belief_overlap),
+            (lease, &mut self.outcome.lease_overlap),
             (held_by_dead, &mut self.outcome.held_by_dead),
         ] {
             if holds {

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Duration, Ppm, Time};
+use super::{Duration, Extent, Fault, Ppm, Start, Time};
 
 /// 48 hours, in milliseconds.
 const LONGEST: u64 = 48 * 3_600_000;
@@ -50,3 +50,13 @@ pub const HOLD: RangeInclusive<Duration> = millis(0, LONGEST);
 pub const RENEWAL: RangeInclusive<Duration> = millis(100, LONGEST);
 /// How long a server keeps the connection of a host that does not answer.
 pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, LONGEST);
+
+/// Whether the start and the extent of a fault are within their ranges.
+pub fn allow(fault: &Fault) -> bool {
+    let start = match fault.start {
+        Start::At(at) => at,
+        Start::After { offset, .. } => Time::ZERO + offset,
+    };
+    let range = if let Extent::By(_) = fault.extent { JUMP } else { FAULT };
+    start <= LATEST && fault.extent.amount().is_none_or(|amount| range.contains(&amount))
+}

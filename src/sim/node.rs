@@ -45,6 +45,36 @@ impl Serialize for ClientId {
     }
 }
 
+/// A set of clients.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub struct ClientSet(u8);
+
+impl ClientSet {
+    pub const ALL: ClientSet = ClientSet(u8::MAX);
+
+    pub fn insert(&mut self, client: ClientId) {
+        self.0 |= 1 << client.index();
+    }
+
+    pub fn contains(self, client: ClientId) -> bool {
+        self.0 & 1 << client.index() != 0
+    }
+
+    pub fn union(self, other: ClientSet) -> ClientSet {
+        ClientSet(self.0 | other.0)
+    }
+
+    pub fn count(self) -> u32 {
+        self.0.count_ones()
+    }
+}
+
+impl FromIterator<ClientId> for ClientSet {
+    fn from_iter<I: IntoIterator<Item = ClientId>>(clients: I) -> ClientSet {
+        ClientSet(clients.into_iter().fold(0, |set, client| set | 1 << client.index()))
+    }
+}
+
 /// A server of the lock service. Only Redlock has more than one that matters here.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ServerId(u8);

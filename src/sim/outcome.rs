@@ -1,79 +1,11 @@
-//! The facts about a run, and its class.
+//! The facts about a run.
 
 use serde::{Serialize, Serializer};
 
 use super::choice::{Policy, Workload};
-use super::event::{Event, Observer as _};
-use super::judge::Judge;
 use super::node::{ClientId, Period};
-use super::setup::{Params, Setup};
+use super::setup::Params;
 use super::time::{Duration, Time};
-use super::world::World;
-
-/// How a run ended, worst first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum OutcomeClass {
-    /// An update was lost: a write replaced data that its sender had not read.
-    Corrupted,
-    /// The job of a period had its effect more than once.
-    Duplicated,
-    /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
-    /// lost, but no check ruled that out.
-    AtRisk,
-    /// A client that is alive never gets the lock, or nobody wrote.
-    Stuck,
-    /// A period had no job, or a leader gave up while the lock was still its own.
-    Interrupted,
-    /// The run was cut short before anything worse happened.
-    Incomplete,
-    /// A late write was refused, or the lock failed where the storage's check rules a loss out.
-    Protected,
-    /// None of that.
-    Safe,
-}
-
-impl OutcomeClass {
-    /// Every way to end, worst first.
-    pub const ALL: [OutcomeClass; 8] = [
-        OutcomeClass::Corrupted,
-        OutcomeClass::Duplicated,
-        OutcomeClass::AtRisk,
-        OutcomeClass::Stuck,
-        OutcomeClass::Interrupted,
-        OutcomeClass::Incomplete,
-        OutcomeClass::Protected,
-        OutcomeClass::Safe,
-    ];
-
-    /// Whether real harm was done, and not only risked.
-    pub fn is_harmful(self) -> bool {
-        match self {
-            OutcomeClass::Corrupted
-            | OutcomeClass::Duplicated
-            | OutcomeClass::Stuck
-            | OutcomeClass::Interrupted => true,
-            OutcomeClass::AtRisk
-            | OutcomeClass::Incomplete
-            | OutcomeClass::Protected
-            | OutcomeClass::Safe => false,
-        }
-    }
-
-    /// The word that stands for it in output for programs.
-    pub fn word(self) -> &'static str {
-        match self {
-            OutcomeClass::Corrupted => "corrupted",
-            OutcomeClass::AtRisk => "at-risk",
-            OutcomeClass::Stuck => "stuck",
-            OutcomeClass::Duplicated => "duplicated",
-            OutcomeClass::Interrupted => "interrupted",
-            OutcomeClass::Incomplete => "incomplete",
-            OutcomeClass::Protected => "protected",
-            OutcomeClass::Safe => "safe",
-        }
-    }
-}
 
 /// The facts about a run.
 ///
@@ -175,23 +107,6 @@ fn stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::E
 }
 
 impl Outcome {
-    /// Runs a setup and judges it, without keeping its events.
-    pub fn of(setup: Setup) -> Outcome {
-        let mut world = World::new(setup);
-        let mut judge = Judge::default();
-        while world.step(&mut judge) {}
-        judge.conclude(world.end())
-    }
-
-    /// Judges the events of a run that ended like this.
-    pub fn of_events(events: &[Event], end: RunEnd) -> Outcome {
-        let mut judge = Judge::default();
-        for &event in events {
-            judge.observe(event);
-        }
-        judge.conclude(end)
-    }
-
     /// Whether a live client never got the lock, or nobody wrote.
     pub(crate) fn is_stuck(&self) -> bool {
         match self.ending {
@@ -202,28 +117,6 @@ impl Outcome {
             }
             Ending::Deadlock => true,
             Ending::CutShort => false,
-        }
-    }
-
-    /// The worst thing that happened. Nothing else classifies a run.
-    pub fn class(&self) -> OutcomeClass {
-        let has_lock_failed = !self.lease_overlap.is_zero() || self.late_accepted > 0;
-        if self.lost_updates > 0 {
-            OutcomeClass::Corrupted
-        } else if self.duplicates > 0 {
-            OutcomeClass::Duplicated
-        } else if has_lock_failed && !self.is_guarded {
-            OutcomeClass::AtRisk
-        } else if self.is_stuck() {
-            OutcomeClass::Stuck
-        } else if self.missed + self.stepdowns > 0 {
-            OutcomeClass::Interrupted
-        } else if self.ending == Ending::CutShort {
-            OutcomeClass::Incomplete
-        } else if has_lock_failed || self.late_rejected + self.fenced + self.deduplicated > 0 {
-            OutcomeClass::Protected
-        } else {
-            OutcomeClass::Safe
         }
     }
 }

@@ -1,7 +1,7 @@
 //! What each scenario does to a run: the faults it adds, and how it changes a client's job.
 
 use super::choice::{JobOfA, Policy, Renewal, Restart, Scenario, Shutdown, Workload};
-use super::fault::{Anchor, Direction, Fault, FaultKind, Route, Start};
+use super::fault::{Anchor, Extent, Fault, FaultKind, FaultList, Route, Start, Target};
 use super::limits;
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, Protocol};
@@ -218,106 +218,75 @@ impl Setup {
         if let Protocol::Keys(rules) = params.profile().protocol {
             params.lag = rules.lag.unwrap_or(params.lag);
         }
-        params.faults = self.faults().iter().collect();
+        params.faults = self.faults();
         params.scenario = Scenario::Custom;
         params
     }
 
     /// The faults of this setup's scenario.
-    pub fn faults(&self) -> Vec<Fault> {
-        let client = ClientId::A;
-        let length = self.params().pause;
-        let after = |anchor, offset| Start::After { client, anchor, offset };
-        let into_work = match self.params().workload {
-            Workload::Update | Workload::Cron => {
-                after(Anchor::Work, INTO_WORK.min(self.job(client).work / 2))
-            }
-            // With its usual values, client-go renews at just that moment.
-            Workload::Leader if self.params().is_timed_by_waiters() => {
-                after(Anchor::Work, INTO_TERM + INTO_WORK)
-            }
-            Workload::Leader => after(Anchor::Work, INTO_TERM),
+    pub fn faults(&self) -> FaultList {
+        use FaultKind::{
+            Delay, Failover as FailsOver, Hang, Jump, Partition, Restart, Revoke, Stop,
         };
-        match self.params().scenario {
-            Scenario::Normal | Scenario::Overrun | Scenario::Late => Vec::new(),
-            Scenario::Outage => {
-                vec![Fault { start: into_work, kind: FaultKind::Outage { length } }]
+        let (params, a) = (self.params(), ClientId::A);
+        let offset = match params.workload {
+            Workload::Update | Workload::Cron => INTO_WORK.min(self.job(a).work / 2),
+            // With its usual values, client-go renews at just that moment.
+            Workload::Leader if params.is_timed_by_waiters() => INTO_TERM + INTO_WORK,
+            Workload::Leader => INTO_TERM,
+        };
+        let only = |fault: Fault, start| [fault.starting(start)].into();
+        let in_work = |fault| only(fault, Start::After { client: a, anchor: Anchor::Work, offset });
+        let for_good = |kind| in_work(Fault::new(kind, Target::Client(a), Extent::Forever));
+        let (length, lasting) = (params.pause, Extent::For(params.pause));
+        let step = Extent::By(params.finite_lease() + Duration::from_secs(1));
+        match params.scenario {
+            Scenario::Normal | Scenario::Overrun | Scenario::Late => FaultList::default(),
+            Scenario::Pause => in_work(Fault::pause(a, length)),
+            Scenario::CheckPause => only(Fault::pause(a, length), Start::on(a, Anchor::Checked)),
+            Scenario::Delay => {
+                let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), lasting);
+                only(delay, Start::on(a, Anchor::Write))
             }
-            Scenario::Hang => {
-                vec![Fault { start: into_work, kind: FaultKind::Hang { client, length: None } }]
-            }
-            Scenario::Stop => vec![Fault { start: into_work, kind: FaultKind::Stop { client } }],
-            Scenario::Revoke => {
-                vec![Fault { start: into_work, kind: FaultKind::Revoke { client } }]
-            }
-            Scenario::Pause => {
-                vec![Fault { start: into_work, kind: FaultKind::Pause { client, length } }]
-            }
-            Scenario::CheckPause => vec![Fault {
-                start: after(Anchor::Checked, Duration::ZERO),
-                kind: FaultKind::Pause { client, length },
-            }],
-            Scenario::Delay => vec![Fault {
-                start: after(Anchor::Write, Duration::ZERO),
-                kind: FaultKind::Delay { client, route: Route::ToStorage, by: Some(length) },
-            }],
-            Scenario::Crash => vec![Fault { start: into_work, kind: FaultKind::Crash { client } }],
+            Scenario::Crash => in_work(Fault::crash(a)),
             Scenario::Partition => {
-                let partition = FaultKind::Partition { client, server: None, length: Some(length) };
-                vec![Fault { start: into_work, kind: partition }]
+                in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
             }
-            Scenario::ClockJump if self.params().goes_by_client_clocks() => {
-                let by = self.params().finite_lease() + Duration::from_secs(1);
-                let kind = FaultKind::SetClock { client: ClientId::B, to: Direction::Ahead, by };
-                vec![Fault { start: Start::At(Time::ZERO), kind }]
+            Scenario::Outage => in_work(Fault::outage(length)),
+            Scenario::Hang => for_good(Hang),
+            Scenario::Stop => for_good(Stop),
+            Scenario::Revoke => for_good(Revoke),
+            Scenario::ClockJump if params.goes_by_client_clocks() => {
+                [Fault::new(Jump, Target::Client(ClientId::B), step)].into()
             }
-            Scenario::ClockJump => {
-                let by = self.params().finite_lease() + Duration::from_secs(1);
-                self.at_the_last_of_a_bare_majority(|server| FaultKind::Jump { server, by })
-            }
-            Scenario::Failover => match self.params().profile().failover {
+            Scenario::ClockJump => self.with_bare_majority(|last| Fault::new(Jump, last, step)),
+            Scenario::Failover => self.with_bare_majority(|last| match params.profile().failover {
                 Failover::Election | Failover::Promotion => {
-                    self.at_the_last_of_a_bare_majority(|_| FaultKind::Failover)
+                    Fault::new(FailsOver, Target::Service, Extent::Instant)
                 }
                 Failover::Restart => {
-                    let down = Some(PROMPT.max(self.params().least_absence()));
-                    self.at_the_last_of_a_bare_majority(|server| FaultKind::ServerCrash {
-                        server,
-                        down,
-                    })
+                    Fault::new(Restart, last, Extent::For(PROMPT.max(params.least_absence())))
                 }
-            },
-            Scenario::Custom => {
-                self.params().faults.iter().map(|fault| self.with_least_absence(*fault)).collect()
-            }
+            }),
+            Scenario::Custom => params.faults.filter_map(|_, fault| {
+                let least =
+                    if fault.kind == Restart { params.least_absence() } else { Duration::ZERO };
+                Some(fault.with_amount(fault.extent.amount().unwrap_or_default().max(least)))
+            }),
         }
     }
 
-    /// The fault, but a server that forgets its locks stays away for as long as `restart` demands.
-    fn with_least_absence(&self, mut fault: Fault) -> Fault {
-        if let FaultKind::ServerCrash { down: Some(down), .. } = &mut fault.kind {
-            *down = (*down).max(self.params().least_absence());
-        }
-        fault
-    }
-
-    /// A can reach only a bare majority of the servers, and once it has acquired the lock
-    /// something happens to the last one of them.
-    fn at_the_last_of_a_bare_majority(&self, what: impl Fn(ServerId) -> FaultKind) -> Vec<Fault> {
-        let client = ClientId::A;
-        let reached = usize::from(self.majority());
-        let mut faults: Vec<Fault> = ServerId::first(self.servers())
-            .skip(reached)
-            .map(|server| Fault {
-                start: Start::At(Time::ZERO),
-                kind: FaultKind::Partition { client, server: Some(server), length: None },
-            })
-            .collect();
-        let last = ServerId::first(self.servers()).take(reached).last();
-        faults.push(Fault {
-            start: Start::After { client, anchor: Anchor::Acquired, offset: Duration::ZERO },
-            kind: what(last.unwrap_or(ServerId::FIRST)),
-        });
-        faults
+    /// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
+    /// one of them.
+    fn with_bare_majority(&self, fault: impl Fn(Target) -> Fault) -> FaultList {
+        let (a, reached) = (ClientId::A, self.majority());
+        let cut = |server| {
+            Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
+        };
+        let cuts = ServerId::first(self.servers()).skip(reached.into()).map(cut);
+        let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
+        // There are fewer servers than places in the list.
+        FaultList::of(cuts.chain([fault(last).starting(Start::on(a, Anchor::Acquired))]))
+            .unwrap_or_default()
     }
 }

@@ -7,10 +7,10 @@ use super::choice::{
     SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
 };
 use super::clock::Ppm;
-use super::fault::{Fault, FaultKind, FaultList, Start};
+use super::fault::{Fault, FaultList};
 use super::limits;
-use super::node::{ClientId, ServerId};
-use super::service::{Failover, Profile, Protocol, ServiceOption, profile};
+use super::node::ClientId;
+use super::service::{Profile, Protocol, ServiceOption, profile};
 use super::starts::Starts;
 use super::time::Duration;
 
@@ -193,43 +193,13 @@ impl Params {
 
     /// Whether the clients and servers that a fault needs take part.
     pub(crate) fn has_place_for(&self, fault: &Fault) -> bool {
-        let client = |client: ClientId| client.index() < usize::from(self.clients);
-        let profile = self.profile();
-        let server = |server: ServerId| server.index() < usize::from(profile.servers);
-        let anchor = match fault.start {
-            Start::At(_) => true,
-            Start::After { client: id, .. } => client(id),
-        };
-        anchor
-            && match fault.kind {
-                FaultKind::Pause { client: id, .. }
-                | FaultKind::Crash { client: id }
-                | FaultKind::Hang { client: id, .. }
-                | FaultKind::Stop { client: id }
-                | FaultKind::Revoke { client: id } => client(id),
-                FaultKind::Outage { .. } => true,
-                FaultKind::Delay { client: id, route, .. } => {
-                    client(id) && route.server().is_none_or(server)
-                }
-                FaultKind::Partition { client: id, server: end, .. } => {
-                    client(id) && end.is_none_or(server)
-                }
-                FaultKind::Jump { server: id, .. } => server(id),
-                FaultKind::SetClock { client: id, .. } => client(id),
-                FaultKind::ServerCrash { server: id, .. } => server(id) && profile.forgets,
-                FaultKind::Failover => match profile.failover {
-                    Failover::Election | Failover::Promotion => true,
-                    Failover::Restart => false,
-                },
-                FaultKind::Split { client: id, .. } => {
-                    client(id) && profile.failover != Failover::Restart
-                }
-            }
+        fault.is_possible(&self.profile(), self.clients)
     }
 
     /// The same without the faults whose clients or servers do not take part.
     pub fn with_possible_faults(mut self) -> Params {
-        self.faults = self.faults.iter().filter(|fault| self.has_place_for(fault)).collect();
+        self.faults =
+            self.faults.filter_map(|_, fault| self.has_place_for(&fault).then_some(fault));
         self
     }
 }
@@ -305,7 +275,7 @@ impl Setup {
             ("clients", limits::CLIENTS.contains(&params.clients)),
             ("latency", limits::LATENCY.contains(&params.latency)),
             ("jitter", limits::LATENCY.contains(&params.jitter)),
-            ("faults", params.faults.iter().all(|fault| fault.is_in_range())),
+            ("faults", params.faults.iter().all(limits::allow)),
             ("starts", params.starts.are_in_range()),
             ("tick", limits::TICK.contains(&params.tick)),
             ("lockdelay", params.lockdelay.is_none_or(|it| limits::LOCK_DELAY.contains(&it))),

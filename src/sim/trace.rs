@@ -1,8 +1,9 @@
 //! A whole run: its events and its outcome.
 
-use super::event::{Event, EventKind, Skip};
+use super::event::{Event, EventKind, Observer as _, Skip};
+use super::judge::Judge;
 use super::node::{ClientId, Node, ServerId};
-use super::outcome::Outcome;
+use super::outcome::{Outcome, RunEnd};
 use super::setup::Setup;
 use super::time::Time;
 use super::world::World;
@@ -157,5 +158,24 @@ impl Spans {
             }
             _ => {}
         }
+    }
+}
+
+impl Outcome {
+    /// Runs a setup and judges it, without keeping its events.
+    pub fn of(setup: Setup) -> Outcome {
+        let mut world = World::new(setup);
+        let mut judge = Judge::default();
+        while world.step(&mut judge) {}
+        judge.conclude(world.end())
+    }
+
+    /// Judges the events of a run that ended like this.
+    pub fn of_events(events: &[Event], end: RunEnd) -> Outcome {
+        let mut judge = Judge::default();
+        for &event in events {
+            judge.observe(event);
+        }
+        judge.conclude(end)
     }
 }

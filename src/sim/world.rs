@@ -25,6 +25,7 @@ use super::service::LockService;
 use super::setup::Setup;
 use super::storage::Storage;
 use super::time::Time;
+pub use injection::{Activity, InjectionPoint, Onset};
 use schedule::Schedule;
 
 /// The actors of a run and what lies between them.
@@ -101,7 +102,7 @@ impl World {
         self.now = at;
         match scheduled {
             Scheduled::FaultBegins(number) => self.begin(number, observer),
-            Scheduled::FaultEnds(kind) => self.finish(kind, observer),
+            Scheduled::FaultEnds(kind, target) => self.finish(kind, target, observer),
             Scheduled::Arrives(envelope) => self.deliver(envelope, observer),
             Scheduled::LeaseCheck(server, client) => self.with(observer, |actors, context| {
                 actors.service.check_lease(server, client, context);
@@ -197,7 +198,7 @@ impl World {
             service: &mut self.service,
             storage: &mut self.storage,
             clients: &mut self.clients,
-            is_service_down: self.outages > 0,
+            outages: &mut self.outages,
         };
         act(&mut actors, &mut context)
     }
@@ -207,7 +208,7 @@ struct Actors<'a> {
     service: &'a mut LockService,
     storage: &'a mut Storage,
     clients: &'a mut Vec<Client>,
-    is_service_down: bool,
+    outages: &'a mut u8,
 }
 
 impl Actors<'_> {
@@ -222,7 +223,7 @@ impl Actors<'_> {
     /// know.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
-        let vouched = self.service.vouches_for(&write).filter(|_| !self.is_service_down);
+        let vouched = self.service.vouches_for(&write).filter(|_| *self.outages == 0);
         let Some(verdict) = self.storage.write(write, vouched) else {
             context.emit(Node::Storage, EventKind::WriteWaits { client });
             return;

@@ -5,7 +5,7 @@ mod highlight;
 mod system;
 
 pub use highlight::{Syntax, highlight};
-pub use system::{Harm, Have, System, Target};
+pub use system::{Have, Stake, System, Target};
 
 use crate::link::{Ask, Query};
 use crate::show::phrases::seconds;
@@ -71,8 +71,8 @@ pub fn choose(system: System, lease: Duration) -> Advice {
         .replace("LEASE_SECONDS", &lease.to_string())
         .replace("LEASE_MILLIS", &lease.as_millis().to_string());
     let run = lock.service().map(|service| match system.harm {
-        Harm::Time => repeated_job(example(service, check, lease)),
-        Harm::Data => example(service, check, lease),
+        Stake::Time => repeated_job(example(service, check, lease)),
+        Stake::Data => example(service, check, lease),
     });
     let (says, why, caveat) = explain(system, lock);
     let granted = run.map_or(lease, |run| run.profile().granted_lease);
@@ -121,32 +121,32 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
     let built_in =
         |libraries| Recipe { lock: have, check: Policy::Any, libraries, template: String::new() };
     match (harm, have, target) {
-        (Harm::Time, Have::Kubernetes, _) => built_in("Go, use the leader election of client-go"),
-        (Harm::Time, Have::Consul, _) => built_in("a shell, start your job with “consul lock”"),
-        (Harm::Time, Have::Postgres, _) => recipe!(Postgres, Any, "Python", "postgres-try.py"),
-        (Harm::Data, Have::Postgres, Target::Sql) => {
+        (Stake::Time, Have::Kubernetes, _) => built_in("Go, use the leader election of client-go"),
+        (Stake::Time, Have::Consul, _) => built_in("a shell, start your job with “consul lock”"),
+        (Stake::Time, Have::Postgres, _) => recipe!(Postgres, Any, "Python", "postgres-try.py"),
+        (Stake::Data, Have::Postgres, Target::Sql) => {
             recipe!(Postgres, Transaction, "Python", "postgres-sql.py")
         }
-        (Harm::Time, Have::Etcd, _) => recipe!(Etcd, Any, "Go", "etcd-try.go"),
-        (Harm::Time, Have::ZooKeeper, _) => {
+        (Stake::Time, Have::Etcd, _) => recipe!(Etcd, Any, "Go", "etcd-try.go"),
+        (Stake::Time, Have::ZooKeeper, _) => {
             recipe!(ZooKeeper, Any, "Java, with Curator", "zookeeper-try.java")
         }
-        (Harm::Time, Have::Redis | Have::None, _) => {
+        (Stake::Time, Have::Redis | Have::None, _) => {
             recipe!(Redis, Any, "Python", "redis-lock.py", "redis-try.py")
         }
-        (Harm::Data, _, Target::Other) => recipe!(None, Any, "Python", "idempotent.py"),
-        (Harm::Data, _, Target::Etcd) => recipe!(Etcd, Fencing, "Go", "etcd-txn.go"),
-        (Harm::Data, Have::Etcd, Target::Sql) => {
+        (Stake::Data, _, Target::Other) => recipe!(None, Any, "Python", "idempotent.py"),
+        (Stake::Data, _, Target::Etcd) => recipe!(Etcd, Fencing, "Go", "etcd-txn.go"),
+        (Stake::Data, Have::Etcd, Target::Sql) => {
             recipe!(Etcd, Fencing, "Go, for PostgreSQL", "etcd-sql.go")
         }
-        (Harm::Data, Have::Etcd, Target::Dynamo) => recipe!(Etcd, Fencing, "Go", "etcd-dynamo.go"),
-        (Harm::Data, Have::ZooKeeper, Target::Sql) => {
+        (Stake::Data, Have::Etcd, Target::Dynamo) => recipe!(Etcd, Fencing, "Go", "etcd-dynamo.go"),
+        (Stake::Data, Have::ZooKeeper, Target::Sql) => {
             recipe!(ZooKeeper, Fencing, "Java, with Curator, for PostgreSQL", "zookeeper-sql.java")
         }
-        (Harm::Data, Have::ZooKeeper, Target::Dynamo) => {
+        (Stake::Data, Have::ZooKeeper, Target::Dynamo) => {
             recipe!(ZooKeeper, Fencing, "Python", "zookeeper-dynamo.py")
         }
-        (Harm::Data, Have::Redis, Target::Sql) => recipe!(
+        (Stake::Data, Have::Redis, Target::Sql) => recipe!(
             Redis,
             Conditional,
             "Python, for PostgreSQL",
@@ -154,7 +154,7 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
             "redis-lock.py",
             "redis-wait.py"
         ),
-        (Harm::Data, Have::Redis, Target::Dynamo) => recipe!(
+        (Stake::Data, Have::Redis, Target::Dynamo) => recipe!(
             Redis,
             Conditional,
             "Python",
@@ -162,21 +162,21 @@ fn recipe(System { harm, have, target }: System) -> Recipe {
             "redis-lock.py",
             "redis-wait.py"
         ),
-        (Harm::Data, Have::Redis, Target::S3) => {
+        (Stake::Data, Have::Redis, Target::S3) => {
             recipe!(Redis, Conditional, "Python", "s3-version.py", "redis-lock.py", "redis-wait.py")
         }
-        (Harm::Data, Have::Kubernetes | Have::Consul | Have::None, Target::Sql) => {
+        (Stake::Data, Have::Kubernetes | Have::Consul | Have::None, Target::Sql) => {
             recipe!(None, Conditional, "Python, for PostgreSQL", "sql-version.py", "again.py")
         }
         (
-            Harm::Data,
+            Stake::Data,
             Have::Postgres | Have::Kubernetes | Have::Consul | Have::None,
             Target::Dynamo,
         ) => {
             recipe!(None, Conditional, "Python", "dynamo-version.py", "again.py")
         }
         (
-            Harm::Data,
+            Stake::Data,
             Have::Etcd
             | Have::ZooKeeper
             | Have::Postgres
@@ -221,7 +221,7 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
         ),
     };
     match (system.harm, system.target) {
-        (Harm::Time, _) => (
+        (Stake::Time, _) => (
             match is_kept {
                 true => format!("Your {name} is enough."),
                 false => format!("One {name} server is enough."),
@@ -230,9 +230,9 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
              will work at once. The picture shows what that would do to data.",
             "If a second client could damage data or pay twice, change the first answer.",
         ),
-        (Harm::Data, Target::Sql) => checked_by("the database"),
-        (Harm::Data, Target::Dynamo | Target::S3) => checked_by(system.target.says()),
-        (Harm::Data, Target::Etcd) => (
+        (Stake::Data, Target::Sql) => checked_by("the database"),
+        (Stake::Data, Target::Dynamo | Target::S3) => checked_by(system.target.says()),
+        (Stake::Data, Target::Etcd) => (
             match is_kept {
                 true => "Keep etcd, and write in a transaction.".into(),
                 false => "Take the lock from etcd too, and write in a transaction.".into(),
@@ -240,7 +240,7 @@ fn explain(system: System, lock: Have) -> (String, &'static str, &'static str) {
             "etcd then writes only if your lock still exists. It checks and writes in one step.",
             caveat,
         ),
-        (Harm::Data, Target::Other) => (
+        (Stake::Data, Target::Other) => (
             "No lock can make this safe.".into(),
             "A frozen client can send its request after its lease is over. Make the second request \
              harmless: many services accept an idempotency key, and process each key once.",

@@ -152,13 +152,10 @@ fn seconds(length: Duration) -> f64 {
 fn skew(setup: &Setup, name: ClientId) -> f64 {
     let mut sum = 0.0;
     for fault in setup.faults().iter() {
-        if let FaultKind::SetClock { client, to, by } = fault.kind
-            && client == name
+        if let Extent::By(by) = fault.extent
+            && fault.target == Target::Client(name)
         {
-            sum += match to {
-                Direction::Ahead => seconds(by),
-                Direction::Back => -seconds(by),
-            };
+            sum += if fault.kind == FaultKind::Back { -seconds(by) } else { seconds(by) };
         }
     }
     sum

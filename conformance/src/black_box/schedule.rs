@@ -25,33 +25,37 @@ pub fn of(setup: &Setup, variant: Option<Variant>) -> Result<Vec<(Time, Operatio
         let Start::At(at) = fault.start else {
             bail!("these clients are seen from outside, so a fault has to start at a time");
         };
-        match fault.kind {
-            FaultKind::Pause { client, length } => all.extend([
+        let length = fault.length();
+        match (fault.kind, fault.target) {
+            (FaultKind::Pause, Target::Client(client)) => all.extend([
                 (at, Operation::Signal(client, Signal::STOP)),
                 (at + length, Operation::Signal(client, Signal::CONT)),
             ]),
-            FaultKind::Crash { client } if variant == Some(Variant::Orphan) => {
+            (FaultKind::Crash, Target::Client(client)) if variant == Some(Variant::Orphan) => {
                 all.push((at, Operation::KillParent(client)));
             }
-            FaultKind::Crash { client } => all.push((at, Operation::Signal(client, Signal::KILL))),
-            FaultKind::Stop { client } => all.push((at, Operation::Signal(client, Signal::TERM))),
-            FaultKind::Partition { client, length, .. } => {
-                all.push((at, Operation::Cut(client)));
-                all.extend(length.map(|length| (at + length, Operation::Restore(client))));
+            (FaultKind::Crash, Target::Client(client)) => {
+                all.push((at, Operation::Signal(client, Signal::KILL)))
             }
-            FaultKind::Outage { length } => all.extend(setup.clients().flat_map(|client| {
+            (FaultKind::Stop, Target::Client(client)) => {
+                all.push((at, Operation::Signal(client, Signal::TERM)))
+            }
+            (FaultKind::Partition, Target::Connection(client, _)) => {
+                all.push((at, Operation::Cut(client)));
+                all.extend(
+                    fault.extent.length().map(|length| (at + length, Operation::Restore(client))),
+                );
+            }
+            (FaultKind::Outage, _) => all.extend(setup.clients().flat_map(|client| {
                 [(at, Operation::Cut(client)), (at + length, Operation::Restore(client))]
             })),
-            FaultKind::Revoke { client } => all.push((at, Operation::EndSession(client))),
-            FaultKind::Failover => all.push((at, Operation::Failover)),
+            (FaultKind::Revoke, Target::Client(client)) => {
+                all.push((at, Operation::EndSession(client)))
+            }
+            (FaultKind::Failover, _) => all.push((at, Operation::Failover)),
             // The script starts with a wrong clock.
-            FaultKind::SetClock { .. } if at == Time::ZERO => {}
-            FaultKind::SetClock { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Split { .. }
-            | FaultKind::Hang { .. } => bail!("these clients cannot have {:?}", fault.kind),
+            (FaultKind::Jump | FaultKind::Back, Target::Client(_)) if at == Time::ZERO => {}
+            _ => bail!("these clients cannot have {:?}", fault.kind),
         }
     }
     all.sort_by_key(|(at, _)| *at);

@@ -41,25 +41,25 @@ impl Stage {
 
     /// Begins a fault.
     pub(super) async fn begin(&mut self, fault: Fault) -> Result<()> {
-        if is_about_servers(&fault.kind) {
+        // A server may not be as it was afterwards.
+        if fault.target.client().is_none() {
             self.witnesses.catch_up().await?;
         }
-        let mut lasts = None;
-        match fault.kind {
-            FaultKind::Pause { client, length } => {
+        let (lasts, amount) = (fault.extent.length(), fault.extent.amount().unwrap_or_default());
+        match (fault.kind, fault.target) {
+            (FaultKind::Pause, Target::Client(client)) => {
                 // Nothing happens to a client that is done, as in the model.
                 let Some(participant) =
                     self.participant(client).filter(|participant| !participant.ended)
                 else {
                     return Ok(());
                 };
-                if length.is_zero() || !participant.process.stop().await? {
+                if amount.is_zero() || !participant.process.stop().await? {
                     return Ok(());
                 }
-                self.note(Node::Client(client), EventKind::Paused { length });
-                lasts = Some(length);
+                self.note(Node::Client(client), EventKind::Paused { length: amount });
             }
-            FaultKind::Crash { client } => {
+            (FaultKind::Crash, Target::Client(client)) => {
                 let Some(participant) =
                     self.participant(client).filter(|participant| !participant.ended)
                 else {
@@ -71,47 +71,37 @@ impl Stage {
                 }
                 self.note(Node::Client(client), EventKind::Crashed);
             }
-            FaultKind::Delay { client, route: Route::ToStorage, by: Some(by) } => {
+            (FaultKind::Delay, Target::Message(client, Route::ToStorage)) => {
                 if let Some(participant) = self.participant(client) {
-                    participant.delay += real(by);
+                    participant.delay += real(amount);
                 }
+                return Ok(());
             }
-            FaultKind::Delay { .. } => bail!("only writes can be delayed, and no message lost"),
-            FaultKind::Partition { client, server, length } => {
+            (FaultKind::Partition, Target::Connection(client, server)) => {
                 self.proxies(client, server).for_each(Proxy::cut);
-                self.note(Node::Client(client), EventKind::CutOff { server, length });
-                lasts = length;
+                self.note(Node::Client(client), EventKind::CutOff { server, length: lasts });
             }
-            FaultKind::Jump { server, by } => {
-                self.note(Node::Server(server), EventKind::Jumped { by });
-                self.servers.lock().await.jump(server, real(by))?;
+            (FaultKind::Jump, Target::Server(server)) => {
+                self.note(Node::Server(server), EventKind::Jumped { by: amount });
+                self.servers.lock().await.jump(server, real(amount))?;
             }
-            FaultKind::Hang { client, length: length @ Some(_) }
-                if fault.start
-                    == (Start::After { client, anchor: Anchor::Work, offset: Duration::ZERO }) =>
+            (FaultKind::Hang, Target::Client(client))
+                if lasts.is_some() && fault.start == Start::on(client, Anchor::Work) =>
             {
                 if let Some(participant) = self.participant(client) {
                     participant.hangs = true;
                 }
                 self.note(Node::Client(client), EventKind::Hung);
-                lasts = length;
             }
-            FaultKind::Hang { .. } => bail!("a hang has to begin at `work`, and needs a length"),
-            FaultKind::Stop { .. } | FaultKind::Revoke { .. } => {
-                bail!("no client can be shut down, and no lock taken away")
-            }
-            FaultKind::Outage { length } => {
+
+            (FaultKind::Outage, _) => {
                 self.set_down(true).await?;
-                lasts = Some(length);
             }
-            FaultKind::SetClock { .. } => bail!("only the clocks of servers can be set"),
-            FaultKind::Split { .. } => bail!("a server that was replaced cannot live on"),
-            FaultKind::ServerCrash { server, down } => {
-                self.note(Node::Server(server), EventKind::ServerDown { down });
+            (FaultKind::Restart, Target::Server(server)) => {
+                self.note(Node::Server(server), EventKind::ServerDown { down: lasts });
                 self.servers.lock().await.stop(server)?;
-                lasts = down;
             }
-            FaultKind::Failover => {
+            (FaultKind::Failover, _) => {
                 let first = Node::Server(ServerId::FIRST);
                 let what = match self.setup.params().profile().protocol {
                     Protocol::Keys(rules) => {
@@ -132,6 +122,11 @@ impl Stage {
                     self.witnesses.turn_to(address);
                 }
             }
+            _ => bail!(
+                "real servers cannot have this fault: {}. Only writes can be delayed, only the clocks \
+                 of servers can be set, and a hang needs the start `work` and a length",
+                faults::print(&[fault].into())
+            ),
         }
         if let Some(length) = lasts {
             // A fault from the beginning was prepared before the run, but its length counts from
@@ -144,8 +139,8 @@ impl Stage {
 
     /// Ends a fault that lasts for a while.
     pub(super) async fn end(&mut self, fault: Fault) -> Result<()> {
-        match fault.kind {
-            FaultKind::Pause { client, .. } => {
+        match (fault.kind, fault.target) {
+            (FaultKind::Pause, Target::Client(client)) => {
                 if let Some(participant) =
                     self.participant(client).filter(|participant| !participant.ended)
                     && participant.process.wake()?
@@ -153,50 +148,24 @@ impl Stage {
                     self.note(Node::Client(client), EventKind::Woke);
                 }
             }
-            FaultKind::Partition { client, server, .. } => {
+            (FaultKind::Partition, Target::Connection(client, server)) => {
                 self.proxies(client, server).for_each(Proxy::restore);
                 self.note(Node::Client(client), EventKind::Reconnected { server });
             }
-            FaultKind::ServerCrash { server, .. } => {
+            (FaultKind::Restart, Target::Server(server)) => {
                 self.servers.lock().await.restart(server).await?;
                 self.note(Node::Server(server), EventKind::ServerUp);
             }
-            FaultKind::Hang { client, .. } => {
+            (FaultKind::Hang, Target::Client(client)) => {
                 self.note(Node::Client(client), EventKind::Recovered);
                 if let Some(participant) = self.participant(client) {
                     participant.hangs = false;
                     participant.process.give_leave().await;
                 }
             }
-            FaultKind::Outage { .. } => self.set_down(false).await?,
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::Failover
-            | FaultKind::Split { .. } => {}
+            (FaultKind::Outage, _) => self.set_down(false).await?,
+            _ => bail!("{fault:?} cannot have begun"),
         }
         Ok(())
-    }
-}
-
-/// Whether something happens to a server, after which it may not be as it was.
-fn is_about_servers(kind: &FaultKind) -> bool {
-    match kind {
-        FaultKind::Jump { .. }
-        | FaultKind::ServerCrash { .. }
-        | FaultKind::Failover
-        | FaultKind::Split { .. }
-        | FaultKind::Outage { .. } => true,
-        FaultKind::Pause { .. }
-        | FaultKind::SetClock { .. }
-        | FaultKind::Crash { .. }
-        | FaultKind::Delay { .. }
-        | FaultKind::Partition { .. }
-        | FaultKind::Hang { .. }
-        | FaultKind::Stop { .. }
-        | FaultKind::Revoke { .. } => false,
     }
 }

@@ -193,7 +193,7 @@ impl Stage {
             });
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
-        let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::ServerCrash { .. });
+        let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::Restart);
         let keep = matches!(params.profile().protocol, Protocol::Sessions(_))
             || !setup.faults().iter().any(crashes);
         let mut stage = Stage {
@@ -307,7 +307,7 @@ impl Stage {
     async fn settle(&mut self) -> Result<()> {
         let sent = |said: &&(ClientId, ClientEvent)| said.1.what == ClientEventKind::WriteSent;
         let sent = self.record.said.iter().filter(sent).count();
-        let longest = self.setup.faults().iter().map(|fault| fault.kind.length()).max();
+        let longest = self.setup.faults().iter().map(|fault| fault.length()).max();
         let limit = Stamp::now().after(real(longest.unwrap_or_default()) + SLACK);
         while self.storage.arrivals().len() < sent && Stamp::now() < limit {
             tokio::time::sleep(LOOK).await;

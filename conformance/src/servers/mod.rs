@@ -66,9 +66,9 @@ impl Needs {
         let faults = setup.faults();
         let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
-        let clock = any(|fault| matches!(fault.kind, FaultKind::Jump { .. }));
-        let restarts = any(|fault| matches!(fault.kind, FaultKind::ServerCrash { .. }));
-        let has_outage = any(|fault| matches!(fault.kind, FaultKind::Outage { .. }));
+        let clock = any(|fault| fault.kind == FaultKind::Jump && fault.target.server().is_some());
+        let restarts = any(|fault| matches!(fault.kind, FaultKind::Restart));
+        let has_outage = any(|fault| matches!(fault.kind, FaultKind::Outage));
         let servers = match params.service {
             ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over || has_outage => 3,
             ServiceKind::Redis if fails_over => 2,

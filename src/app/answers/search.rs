@@ -9,11 +9,11 @@ use crate::app::browser;
 use crate::app::live::Live;
 use crate::app::page::Page;
 use crate::explore::search::{
-    self, Bounds, Findings, Kinds, SearchAnswer, SearchSummary, SearchedFault, Violation,
-    in_plain_words, runs,
+    self, Bounds, Findings, Kinds, Scope, SearchAnswer, SearchSummary, in_plain_words, runs,
 };
 use crate::link::{Inquiry, Query};
-use crate::sim::{Params, Setup, Workload};
+use crate::show::words::{fault_names, property_clause};
+use crate::sim::{FaultKind, Params, Property, Setup, Workload};
 
 /// In which runs something is looked for, and how far.
 pub type SearchInput = (Setup, Bounds);
@@ -40,7 +40,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     // The search leaves the fault of the scenario out, so that its length makes no difference.
     let search_input = Memo::new(move |_| {
         let setup = page.query.get().setup();
-        (search::base(&setup), Bounds::usual(Violation::worst(setup.params().workload)))
+        (search::base(&setup), Bounds::usual(Property::worst(setup.params().workload)))
     });
     let usual = Background::<search::Search>::new(
         Signal::derive(move || Some(search_input.get())),
@@ -82,7 +82,7 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
                     <Else page is_open />
                     <details class="fine">
                         <summary>"The small print"</summary>
-                        <p class="small">{move || Bounds::default().in_words(&search_input.get().0)}</p>
+                        <p class="small">{move || Scope::new(&search_input.get().0, Bounds::default()).in_words()}</p>
                     </details>
                 </div>
                 <figure class="live"><Live run=shown /></figure>
@@ -141,7 +141,7 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
 #[component]
 fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
     let bad = move |word: String| {
-        if let Some(bad) = Violation::from_word(&word) {
+        if let Some(bad) = Property::from_word(&word) {
             bounds.update(|bounds| *bounds = bounds.looking_for(bad));
         }
     };
@@ -150,10 +150,10 @@ fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
             bounds.update(|bounds| bounds.max_faults = most);
         }
     };
-    let violations = Violation::ALL.iter().map(|&one| {
-        let is_chosen = move || bounds.get().violation == one;
+    let violations = Property::SEARCHABLE.iter().map(|&one| {
+        let is_chosen = move || bounds.get().property == one;
 let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_chosen();
-        view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{one.in_words()}</option> }
+        view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
     });
     let numbers = (0..=Bounds::MOST).map(|number| {
         let is_chosen = move || bounds.get().max_faults == number;
@@ -165,14 +165,14 @@ let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_c
         view! { <option value=number.to_string() selected=is_chosen>{words}</option> }
     });
     let possible = Memo::new(move |_| Kinds::possible(&page.query.get().setup()));
-    let tick = move |kind: SearchedFault| {
+    let tick = move |kind: FaultKind| {
         let is_in = move || bounds.get().kinds.contains(kind);
         let tick =
             move |is_in| bounds.update(|bounds| bounds.kinds = bounds.kinds.with(kind, is_in));
         view! {
             <label class="opt">
                 <input type="checkbox" prop:checked=is_in on:change:target=move |event| tick(event.target().checked()) />
-                <span>{kind.name()}</span>
+                <span>{fault_names(kind).noun}</span>
             </label>
         }
     };

@@ -8,8 +8,8 @@ use super::{
     with_shared_connection,
 };
 use crate::sim::{
-    Anchor, Duration, Ended, Event, EventKind, Fault, FaultKind, JobOfA, Node, Observer, Params,
-    Protocol, SLOWEST_SEED, Skip, Start, Time, Trace, Workload, World, limits,
+    Anchor, Duration, Ended, Event, EventKind, Fault, JobOfA, Node, Observer, Params, Protocol,
+    SLOWEST_SEED, Skip, Start, Time, Trace, Workload, World, limits,
 };
 
 /// How many starts are tried in a run. Only a holder that renews very often has more steps, and
@@ -24,22 +24,22 @@ pub enum Disruption {
 }
 
 impl Disruption {
-    fn lasting(self, length: Duration) -> FaultKind {
+    fn lasting(self, length: Duration) -> Fault {
         match self {
-            Disruption::Freeze => FaultKind::Pause { client: A, length },
-            Disruption::Outage => FaultKind::Outage { length },
+            Disruption::Freeze => Fault::pause(A, length),
+            Disruption::Outage => Fault::outage(length),
         }
     }
 }
 
 /// When a fault begins, and in which run.
 #[derive(Clone, Copy)]
-pub struct Onset {
+pub struct Strike {
     pub run: Params,
     pub start: Start,
 }
 
-impl Onset {
+impl Strike {
     /// The run with a freeze of this length.
     pub fn frozen_for(self, length: Duration) -> Params {
         self.with(Disruption::Freeze, length)
@@ -47,8 +47,7 @@ impl Onset {
 
     /// The run with a fault of this length.
     pub fn with(self, disruption: Disruption, length: Duration) -> Params {
-        let fault =
-            Fault { start: self.start, kind: disruption.lasting(length.min(*limits::FAULT.end())) };
+        let fault = disruption.lasting(length.min(*limits::FAULT.end())).starting(self.start);
         if length.is_zero() { self.run } else { with_fault(self.run, fault) }
     }
 }
@@ -126,25 +125,25 @@ impl Holder {
     }
 
     /// The longest such fault and its worst start.
-    pub fn longest(&self) -> (Result<Duration, NoLimit>, Onset) {
+    pub fn longest(&self) -> (Result<Duration, NoLimit>, Strike) {
         let mut longest = self.beyond_all_timers();
-        let mut worst = Onset { run: self.runs[0], start: Start::At(Time::ZERO) };
+        let mut worst = Strike { run: self.runs[0], start: Start::At(Time::ZERO) };
         if worst.run.is_pooled() {
             return (
                 Err(NoLimit::Impossible),
-                Onset { run: with_shared_connection(worst.run), ..worst },
+                Strike { run: with_shared_connection(worst.run), ..worst },
             );
         }
         for &run in &self.runs {
             let is_healthy = self.each_step(run, |world, at| {
                 if !self.keeps_lock(world, at, longest) {
                     longest = bisect(longest, |length| self.keeps_lock(world, at, length));
-                    worst = Onset { run, start: Start::At(at) };
+                    worst = Strike { run, start: Start::At(at) };
                 }
                 !longest.is_zero() || self.keeps_lock(world, at, longest)
             });
             if !is_healthy {
-                return (Err(NoLimit::Impossible), Onset { run, ..worst });
+                return (Err(NoLimit::Impossible), Strike { run, ..worst });
             }
         }
         (
@@ -154,7 +153,7 @@ impl Holder {
     }
 
     /// The longest such fault, with the run that shows it.
-    pub fn limit(&self) -> (Limit, Onset) {
+    pub fn limit(&self) -> (Limit, Strike) {
         let (length, worst) = self.longest();
         let witness = match length {
             Ok(length) => worst.with(self.disruption, length),
@@ -162,7 +161,7 @@ impl Holder {
             Err(NoLimit::Unbounded) => {
                 let start =
                     Start::After { client: A, anchor: Anchor::Work, offset: Duration::ZERO };
-                Onset { start, ..worst }.with(self.disruption, self.beyond_all_timers())
+                Strike { start, ..worst }.with(self.disruption, self.beyond_all_timers())
             }
         };
         (Limit { length, witness }, worst)
@@ -253,7 +252,7 @@ fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
 
 /// A client that comes after the holder does not change when its lease ends, but polls all the time.
 fn without_waiter(run: Params) -> Params {
-    let crash = Fault { start: Start::At(Time::ZERO), kind: FaultKind::Crash { client: B } };
+    let crash = Fault::crash(B);
     if run.starts.of(A) < run.starts.of(B) { with_fault(run, crash) } else { run }
 }
 

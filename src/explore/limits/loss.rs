@@ -1,10 +1,10 @@
 //! Whether one fault can lose data. For a scheduled job, the loss is an e-mail that is sent twice.
 
-use super::holder::Onset;
+use super::holder::Strike;
 use super::{A, B, MICROSECOND, aligned, first, setup, with_fault, with_shared_connection};
 use crate::sim::{
-    Anchor, Duration, EventKind, Fault, FaultKind, Guarantee, Outcome, Params, Route, ServerId,
-    Start, Starts, Time, Trace, Workload, limits,
+    Anchor, Duration, EventKind, Extent, Fault, FaultKind, Guarantee, Outcome, Params, Route,
+    ServerId, Start, Starts, Target, Time, Trace, Workload, limits,
 };
 
 /// Whether one fault can lose data.
@@ -43,7 +43,7 @@ pub fn is_in(outcome: &Outcome) -> bool {
 }
 
 /// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
-pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Loss {
+pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Loss {
     if lock.guarantee() == Guarantee::Always {
         return Loss::RuledOut;
     }
@@ -62,7 +62,7 @@ pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Los
     let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
     // No check of the client's own can stop it there.
     let lease = lock.finite_lease();
-    let at_write = Onset {
+    let at_write = Strike {
         run: aligned(lock, lease + lock.latency + MICROSECOND),
         start: after(Anchor::Write),
     };
@@ -70,16 +70,8 @@ pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Los
     let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
     if is_scheduled {
         // A timer that fires after the release finds the lock free, however long the lease is.
-        let frozen = Onset { run: Params { starts, ..lock }, ..at_write };
-        let late = |length| {
-            with_fault(
-                frozen.run,
-                Fault {
-                    start: Start::At(Time::ZERO),
-                    kind: FaultKind::Pause { client: B, length },
-                },
-            )
-        };
+        let frozen = Strike { run: Params { starts, ..lock }, ..at_write };
+        let late = |length| with_fault(frozen.run, Fault::pause(B, length));
         let own = [frozen.frozen_for(freeze), late(freeze)].into_iter().find(loses);
         let longer = || with_prompt_waiter(lock).filter(loses).map(Loss::ByFault);
         return own.map(Loss::ByOwnFreeze).or_else(longer).unwrap_or(Loss::NotFound);
@@ -90,21 +82,22 @@ pub fn find(lock: Params, starts: Starts, worst: Onset, freeze: Duration) -> Los
         return Loss::ByOwnFreeze(run);
     }
     let freezes = [gap, gap + Duration::from_secs(1)].map(|length| at_write.frozen_for(length));
-    let restart =
-        FaultKind::ServerCrash { server: ServerId::FIRST, down: Some(Duration::from_millis(100)) };
+    let restart = Fault::new(
+        FaultKind::Restart,
+        Target::Server(ServerId::FIRST),
+        Extent::For(Duration::from_millis(100)),
+    );
+    let failover = Fault::new(FaultKind::Failover, Target::Service, Extent::Instant);
     // The next client has to ask while the first one still works.
     let eager = Params { starts: lock.starts.with(B, lock.latency * 2), ..lock };
-    let outages =
-        [FaultKind::Failover, restart].map(|kind| Fault { start: after(Anchor::Acquired), kind });
+    let outages = [failover, restart].map(|fault| fault.starting(after(Anchor::Acquired)));
     let outages = outages
         .into_iter()
         .filter(|fault| lock.has_place_for(fault))
         .flat_map(|fault| [lock, eager].map(|run| with_fault(run, fault)));
-    let by = Some((lock.work + Duration::from_secs(1)).min(*limits::FAULT.end()));
-    let late = Fault {
-        start: after(Anchor::Write),
-        kind: FaultKind::Delay { client: A, route: Route::ToStorage, by },
-    };
+    let by = Extent::For((lock.work + Duration::from_secs(1)).min(*limits::FAULT.end()));
+    let late = Fault::new(FaultKind::Delay, Target::Message(A, Route::ToStorage), by)
+        .starting(after(Anchor::Write));
     freezes
         .into_iter()
         .chain(outages)
@@ -122,7 +115,7 @@ fn with_prompt_waiter(run: Params) -> Option<Params> {
 
 /// The freeze after which the write arrives just after the next holder's read. Then a fencing token
 /// on writes alone does not help either.
-fn until_next_read(onset: Onset) -> Duration {
+fn until_next_read(onset: Strike) -> Duration {
     // Only the first read counts, so a leader need not write on.
     let run = onset.frozen_for(
         onset.run.finite_lease() + onset.run.profile().handover + Duration::from_secs(180),

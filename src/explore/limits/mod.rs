@@ -306,7 +306,7 @@ fn with_shared_connection(lock: Params) -> Params {
 }
 
 fn with_fault(run: Params, fault: Fault) -> Params {
-    Params { faults: [fault].iter().collect(), ..run }
+    Params { faults: [fault].into(), ..run }
 }
 
 fn setup(run: Params) -> Setup {

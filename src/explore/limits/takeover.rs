@@ -5,7 +5,7 @@ use super::{
 };
 use crate::sim::{
     Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, ServiceOption, Start,
-    Time, Workload, limits,
+    Target, Time, Workload, limits,
 };
 
 /// How many seeds are tried where `unlucky` does not decide.
@@ -61,8 +61,8 @@ fn worst_crash(lock: Params) -> (Params, Time) {
             Protocol::Record(_) => lock.latency * 2,
             Protocol::Connection(_) => lock.latency,
         };
-    let at_crash = |kind| Fault { start: Start::At(crash), kind };
-    let mut run = with_fault(lock, at_crash(FaultKind::Crash { client: A }));
+    let death = Fault::crash(A).starting(Start::At(crash));
+    let mut run = with_fault(lock, death);
     let waits = lock.workload != Workload::Cron;
     run.unlucky = waits && lock.has_option(ServiceOption::Unlucky);
     let start = match protocol {
@@ -78,11 +78,9 @@ fn worst_crash(lock: Params) -> (Params, Time) {
         }
         Protocol::Connection(_) => {
             // The whole host is gone, so nothing closes the connection.
-            run.faults.push(at_crash(FaultKind::Partition {
-                client: A,
-                server: None,
-                length: None,
-            }));
+            let cut =
+                Fault { kind: FaultKind::Partition, target: Target::Connection(A, None), ..death };
+            run.faults = [death, cut].into();
             if waits { run.starts.of(B) } else { just_too_early(run, crash) }
         }
     };

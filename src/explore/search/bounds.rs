@@ -1,104 +1,33 @@
 //! What a search looks for, and how far it goes.
 
-use super::{Scope, Violation};
 use crate::link::{Details, Inquiry};
-use crate::sim::choice::choices;
-use crate::sim::{ClockSetting, Failover, FaultKind, LeaseClock, Route, Setup};
-
-choices! {
-    /// The kinds of faults that a search can add.
-    SearchedFault {
-        /// A client stops for a while.
-        Pause = "pause",
-        /// A client dies.
-        Crash = "crash",
-        /// A write takes longer on its way.
-        Delay = "delay",
-        /// A client and the lock service, or one of its servers, cannot talk.
-        Partition = "cut",
-        /// The clock of a lock server is set forward, or of a client if leases go by that.
-        Jump = "jump",
-        /// A lock server dies and comes back without its memory.
-        Restart = "restart",
-        /// The lock service loses its leader or its primary.
-        Failover = "failover",
-        /// A message never arrives.
-        Lose = "lose",
-        /// The clock of a client is set back.
-        Back = "back",
-        /// The lock service fails over, and a client still talks to the old server.
-        Split = "split",
-        /// The lock service answers nobody for a while.
-        Outage = "outage",
-        /// A client's work hangs, and its library goes on.
-        Hang = "hang",
-        /// A client is shut down in good order.
-        Stop = "stop",
-        /// The lock is taken from a client.
-        Revoke = "revoke",
-    }
-}
-
-impl SearchedFault {
-    /// The kind that a fault counts as. Any trouble with a message but a late write counts as a loss.
-    pub fn of(fault: &FaultKind) -> SearchedFault {
-        match fault {
-            FaultKind::Pause { .. } => SearchedFault::Pause,
-            FaultKind::Crash { .. } => SearchedFault::Crash,
-            FaultKind::Delay { route: Route::ToStorage, by: Some(_), .. } => SearchedFault::Delay,
-            FaultKind::Delay { .. } => SearchedFault::Lose,
-            FaultKind::Partition { .. } => SearchedFault::Partition,
-            FaultKind::Jump { .. } => SearchedFault::Jump,
-            FaultKind::SetClock { .. } => SearchedFault::Back,
-            FaultKind::ServerCrash { .. } => SearchedFault::Restart,
-            FaultKind::Outage { .. } => SearchedFault::Outage,
-            FaultKind::Hang { .. } => SearchedFault::Hang,
-            FaultKind::Stop { .. } => SearchedFault::Stop,
-            FaultKind::Revoke { .. } => SearchedFault::Revoke,
-            FaultKind::Failover => SearchedFault::Failover,
-            FaultKind::Split { .. } => SearchedFault::Split,
-        }
-    }
-
-    /// One of its kind in words.
-    pub fn name(self) -> &'static str {
-        match self {
-            SearchedFault::Pause => "a freeze of a client",
-            SearchedFault::Crash => "a crash of a client",
-            SearchedFault::Delay => "a late write",
-            SearchedFault::Partition => "a lost connection to the lock service",
-            SearchedFault::Jump => "a jump of a clock that ends leases",
-            SearchedFault::Restart => "a lock server that forgets everything",
-            SearchedFault::Failover => "a failover of the lock service",
-            SearchedFault::Lose => "a lost message",
-            SearchedFault::Back => "a client’s clock that is set back",
-            SearchedFault::Split => "an old server that lives on",
-            SearchedFault::Outage => "an outage of the lock service",
-            SearchedFault::Hang => "work that hangs",
-            SearchedFault::Stop => "a shutdown of a client",
-            SearchedFault::Revoke => "a lock that is taken away",
-        }
-    }
-}
+use crate::sim::{FaultKind, Frequency, Property, Setup};
 
 /// The word for no kind at all.
 const NO_KIND: &str = "none";
 
 /// Some kinds of faults.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Kinds(u16);
+pub struct Kinds(u32);
 
 impl Kinds {
-    /// All of them.
-    pub const ALL: Kinds = Kinds(u16::MAX >> (u16::BITS as usize - SearchedFault::ALL.len()));
-    /// The kinds that are tried by default. Lost messages are not, because there are so many of
-    /// them, and the later kinds seldom lose data.
-    pub(crate) const USUAL: Kinds = Kinds((1 << SearchedFault::Lose as u8) - 1);
-    /// None of them.
+    /// Every kind of fault.
+    pub const ALL: Kinds = Kinds(u32::MAX >> (u32::BITS as usize - FaultKind::ALL.len()));
+    /// The kinds that are tried by default in a search for a property.
+    pub fn usual(property: Property) -> Kinds {
+        let rarest =
+            if property.is_liveness() { Frequency::AgainstProgress } else { Frequency::Common };
+        Kinds::those(|kind| kind.rules().frequency <= rarest)
+    }
+
+    fn those(are: impl Fn(FaultKind) -> bool) -> Kinds {
+        FaultKind::ALL.iter().fold(Kinds::NONE, |kinds, &kind| kinds.with(kind, are(kind)))
+    }
+    /// The empty set.
     pub const NONE: Kinds = Kinds(0);
 
     /// The set of some kinds.
-    pub const fn of(kinds: &[SearchedFault]) -> Kinds {
+    pub const fn of(kinds: &[FaultKind]) -> Kinds {
         match kinds {
             [] => Kinds::NONE,
             [first, others @ ..] => Kinds(1 << *first as u8 | Kinds::of(others).0),
@@ -106,20 +35,20 @@ impl Kinds {
     }
 
     /// Whether one is among them.
-    pub fn contains(self, kind: SearchedFault) -> bool {
+    pub fn contains(self, kind: FaultKind) -> bool {
         self.0 & 1 << kind as u8 != 0
     }
 
     /// The same with or without one of them.
     #[must_use]
-    pub fn with(self, kind: SearchedFault, is_in: bool) -> Kinds {
+    pub fn with(self, kind: FaultKind, is_in: bool) -> Kinds {
         let bit = 1 << kind as u8;
         Kinds(if is_in { self.0 | bit } else { self.0 & !bit })
     }
 
     /// Those that are among them, in their order.
-    pub fn iter(self) -> impl Iterator<Item = SearchedFault> {
-        SearchedFault::ALL.iter().copied().filter(move |kind| self.contains(*kind))
+    pub fn iter(self) -> impl Iterator<Item = FaultKind> {
+        FaultKind::ALL.iter().copied().filter(move |kind| self.contains(*kind))
     }
 
     /// The kinds that are in both sets.
@@ -130,8 +59,7 @@ impl Kinds {
 
     /// Those that can happen in the runs of a setup, and can matter there.
     pub fn possible(setup: &Setup) -> Kinds {
-        let all = SearchedFault::ALL.iter().filter(|kind| has_place_for(**kind, setup));
-        all.fold(Kinds::NONE, |kinds, kind| kinds.with(*kind, true))
+        Kinds::those(|kind| !setup.tried_targets(kind).is_empty())
     }
 
     /// Reads words with a separator between them, or the word for none.
@@ -145,8 +73,8 @@ impl Kinds {
             return Ok(kinds);
         }
         for word in text.split(separator) {
-            let kind = SearchedFault::from_word(word).ok_or_else(|| {
-                let allowed = SearchedFault::WORDS.join(&separator.to_string());
+            let kind = FaultKind::from_word(word).ok_or_else(|| {
+                let allowed = FaultKind::WORDS.join(&separator.to_string());
                 let what = match word {
                     "" => "needs a value".into(),
                     _ => format!("{word} is no kind of fault"),
@@ -164,18 +92,18 @@ impl Kinds {
 ///
 /// - A fault can begin before any step of the run. Some faults of a client can also begin between
 ///   its decision to write and its write.
-/// - A pause or a cut ends at any later step of the same run, after [`Scope::longest`] at the
+/// - A pause or a cut ends at any later step of the same run, after [`Scope::longest`](super::Scope::longest) at the
 ///   latest. A cut can also last until the run ends. A delayed write arrives at any later step
 ///   within the same time, so before or after each other message. Other messages are not delayed,
 ///   but can be lost.
-/// - A server's clock is set forward by [`Scope::jumps`], and a client's clock back by as much. A
-///   server is down for [`Scope::downs`]. An old server lives on until the run ends.
+/// - A server's clock is set forward by [`Scope::jumps`](super::Scope::jumps), and a client's clock back by as much. A
+///   server is down for [`Scope::downs`](super::Scope::downs). An old server lives on until the run ends.
 /// - Random values come from the seed of the setup.
 /// - Of two faults of one kind at one place the second does not begin before the first is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bounds {
     /// What is looked for.
-    pub violation: Violation,
+    pub property: Property,
     /// How many faults are added at the most, up to [`Bounds::MOST`].
     pub max_faults: u8,
     /// Of which kinds.
@@ -184,7 +112,7 @@ pub struct Bounds {
 
 impl Default for Bounds {
     fn default() -> Bounds {
-        Bounds::usual(Violation::LostUpdate)
+        Bounds::usual(Property::LostUpdate)
     }
 }
 
@@ -192,20 +120,20 @@ impl Bounds {
     /// How many faults can be added at the most.
     pub const MOST: u8 = 4;
 
-    /// The same for another violation. Kinds of faults that were not chosen by hand follow it.
+    /// The same for another property. Kinds of faults that were not chosen by hand follow it.
     #[must_use]
-    pub fn looking_for(self, violation: Violation) -> Bounds {
-        let is_usual = self.kinds == self.violation.usual_kinds();
+    pub fn looking_for(self, property: Property) -> Bounds {
+        let is_usual = self.kinds == Kinds::usual(self.property);
         Bounds {
-            violation,
-            kinds: if is_usual { violation.usual_kinds() } else { self.kinds },
+            property,
+            kinds: if is_usual { Kinds::usual(property) } else { self.kinds },
             ..self
         }
     }
 
     /// One fault of the usual kinds.
-    pub fn usual(violation: Violation) -> Bounds {
-        Bounds { violation, max_faults: 1, kinds: violation.usual_kinds() }
+    pub fn usual(property: Property) -> Bounds {
+        Bounds { property, max_faults: 1, kinds: Kinds::usual(property) }
     }
 
     /// Reads what [`Bounds::print`] writes: `overwritten:2:pause.delay`. What is missing at the end
@@ -218,7 +146,7 @@ impl Bounds {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
         if let Some(word) = parts.next() {
-            bounds = Bounds::usual(Bounds::read_violation(word)?);
+            bounds = Bounds::usual(Bounds::read_property(word)?);
         }
         if let Some(number) = parts.next() {
             bounds.max_faults = Bounds::read_max_faults(number)?;
@@ -237,9 +165,10 @@ impl Bounds {
     /// # Errors
     ///
     /// Names it, and what is allowed.
-    pub fn read_violation(word: &str) -> Result<Violation, String> {
-        Violation::from_word(word).ok_or_else(|| {
-            format!("{word} is not possible: it takes one of {}.", Violation::WORDS.join(", "))
+    pub fn read_property(word: &str) -> Result<Property, String> {
+        Property::SEARCHABLE.iter().copied().find(|it| it.word() == word).ok_or_else(|| {
+            let words: Vec<&str> = Property::SEARCHABLE.iter().map(|it| it.word()).collect();
+            format!("{word} is not possible: it takes one of {}.", words.join(", "))
         })
     }
 
@@ -260,18 +189,13 @@ impl Bounds {
 
     /// Writes the bounds for a link.
     pub fn print(&self) -> String {
-        let mut text = format!("{}:{}", self.violation.word(), self.max_faults);
-        if self.kinds != self.violation.usual_kinds() {
-            let kinds: Vec<&str> = self.kinds.iter().map(SearchedFault::word).collect();
+        let mut text = format!("{}:{}", self.property.word(), self.max_faults);
+        if self.kinds != Kinds::usual(self.property) {
+            let kinds: Vec<&str> = self.kinds.iter().map(FaultKind::word).collect();
             let kinds = if kinds.is_empty() { NO_KIND.into() } else { kinds.join(".") };
             text = format!("{text}:{kinds}");
         }
         text
-    }
-
-    /// The bounds in a few sentences, as far as they go in the runs of a setup.
-    pub fn in_words(&self, setup: &Setup) -> String {
-        Scope::new(setup, *self).in_words()
     }
 }
 
@@ -284,37 +208,5 @@ impl Details for Bounds {
 
     fn print(&self) -> String {
         Bounds::print(self)
-    }
-}
-
-/// Whether faults of a kind can happen in the runs of a setup, and can matter: a monotonic clock
-/// cannot jump, but it can be slewed.
-fn has_place_for(kind: SearchedFault, setup: &Setup) -> bool {
-    let profile = setup.params().profile();
-    let is_slewed = setup.params().clock == ClockSetting::Slew;
-    match kind {
-        SearchedFault::Pause
-        | SearchedFault::Crash
-        | SearchedFault::Delay
-        | SearchedFault::Partition
-        | SearchedFault::Lose
-        | SearchedFault::Outage
-        | SearchedFault::Hang
-        | SearchedFault::Stop
-        | SearchedFault::Revoke => true,
-        SearchedFault::Jump => is_slewed || profile.lease_clock == LeaseClock::Wall,
-        SearchedFault::Back if setup.params().goes_by_client_clocks() => true,
-        SearchedFault::Back if setup.params().is_timed_by_waiters() => is_slewed,
-        // Most clients never look at their clock.
-        SearchedFault::Back => {
-            let looks = setup.clients().map(|client| setup.job(client));
-            (is_slewed || profile.client_clock == LeaseClock::Wall)
-                && looks.into_iter().any(|job| job.check || job.abort_on_lease_loss)
-        }
-        SearchedFault::Restart => profile.forgets,
-        SearchedFault::Failover | SearchedFault::Split => match profile.failover {
-            Failover::Election | Failover::Promotion => true,
-            Failover::Restart => false,
-        },
     }
 }

@@ -1,12 +1,11 @@
 //! Tries every combination of faults, the fewest first.
 
 use super::bounds::Bounds;
-use super::branch::{Beginning, Branch, InjectionPoint};
+use super::branch::Branch;
 use super::findings::{Findings, SearchProgress};
 use super::injected::Size;
-use super::monitor::Status;
 use super::scope::Scope;
-use crate::sim::{FaultKind, FaultList, Outcome, Params, Setup, Time};
+use crate::sim::{Fault, FaultList, InjectionPoint, Onset, Outcome, Params, Setup, Status, Time};
 
 /// A run from which others branch off.
 #[derive(Debug)]
@@ -46,7 +45,7 @@ pub struct Search {
     /// How many faults were to be added at the most, whether there is room for them or not.
     asked: u8,
     /// All that can begin.
-    kinds: Vec<FaultKind>,
+    candidates: Vec<Fault>,
     /// How many added faults the schedules have that it tries now.
     level: usize,
     /// From the run without faults to the one that is being tried.
@@ -75,7 +74,7 @@ impl Search {
         let mut search = Search {
             scope,
             asked: bounds.max_faults,
-            kinds: scope.faults(),
+            candidates: scope.faults(),
             level: 0,
             stack: Vec::new(),
             places: 0,
@@ -125,7 +124,7 @@ impl Search {
     pub fn progress(&self) -> SearchProgress {
         let part = match self.stack.first() {
             Some(trunk) if self.level > 0 => {
-                let ways = (self.kinds.len() + 1) as f64;
+                let ways = (self.candidates.len() + 1) as f64;
                 let passed = trunk.passed as f64 + (trunk.cursor as f64 / ways).min(1.0);
                 (passed / self.places.max(1) as f64).min(1.0)
             }
@@ -148,9 +147,9 @@ impl Search {
     }
 
     fn start(&mut self) {
-        let branch = Branch::new(*self.scope.base(), self.bounds().violation);
+        let branch = Branch::new(*self.scope.base(), self.bounds().property);
         let here = Some(branch.first_place());
-        let waiting = vec![0; self.kinds.len()];
+        let waiting = vec![0; self.candidates.len()];
         self.stack.push(StackFrame { branch, here, cursor: 0, passed: 0, waiting });
     }
 
@@ -166,38 +165,38 @@ impl Search {
         };
         let way = frame.cursor;
         frame.cursor += 1;
-        match (self.kinds.get(way).copied(), here) {
-            (Some(kind), _) => self.try_to_begin(kind, here),
-            (None, InjectionPoint::Step(at)) if way - self.kinds.len() < self.level => {
-                self.try_to_end(way - self.kinds.len(), at);
+        match (self.candidates.get(way).copied(), here) {
+            (Some(fault), _) => self.try_to_begin(fault, here),
+            (None, InjectionPoint::Step(at)) if way - self.candidates.len() < self.level => {
+                self.try_to_end(way - self.candidates.len(), at);
             }
             (None, _) => self.go_on(here),
         }
     }
 
-    fn try_to_begin(&mut self, kind: FaultKind, here: InjectionPoint) {
+    fn try_to_begin(&mut self, fault: Fault, here: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
         if frame.branch.begun() == self.level {
-            frame.cursor = self.kinds.len();
+            frame.cursor = self.candidates.len();
             return;
         }
         let way = frame.cursor - 1;
-        let alike = frame.branch.stands_for(kind);
-        match frame.branch.beginning(kind, here) {
-            Beginning::Possible if alike > 0 => {
+        let alike = frame.branch.stands_for(&fault);
+        match frame.branch.onset(&fault, here) {
+            Onset::Distinct if alike > 0 => {
                 let as_many = 1 + std::mem::take(&mut frame.waiting[way]);
                 let mut other = frame.fork(self.level - 1);
-                other.branch.begin(kind, here);
+                other.branch.begin(fault, here);
                 other.branch.weight *= as_many;
                 self.enter(other);
             }
             // Another server stands for this one, and for what has waited here too.
-            Beginning::Possible => frame.waiting[way] = 0,
-            Beginning::SameAsNext => frame.waiting[way] += 1,
-            Beginning::SameAsPrevious => self.runs += frame.branch.weight * alike,
-            Beginning::Impossible => {}
+            Onset::Distinct => frame.waiting[way] = 0,
+            Onset::SameAsNext => frame.waiting[way] += 1,
+            Onset::SameAsPrevious => self.runs += frame.branch.weight * alike,
+            Onset::Impossible => {}
         }
     }
 
@@ -250,7 +249,7 @@ impl Search {
 
     /// Whether its faults are longer by now than those of a run that is known to go wrong.
     fn is_too_long(&self, branch: &Branch) -> bool {
-        self.best.as_ref().is_some_and(|((length, _), _)| branch.length() > *length)
+        self.best.as_ref().is_some_and(|(best, _)| branch.length() > best.length)
     }
 
     fn step(&mut self) {
@@ -267,7 +266,7 @@ impl Search {
         let goes_on = frame.branch.step();
         self.states += 1;
         let status = match frame.branch.status() {
-            Status::Open if !goes_on => frame.branch.final_status(self.scope.bounds().violation),
+            Status::Open if !goes_on => frame.branch.final_status(),
             status => status,
         };
         match status {
@@ -310,12 +309,15 @@ impl Search {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
             let base = self.scope.base().params();
-            let added: Vec<_> = branch.faults().collect();
+
             // Of the faults that begin in the same microsecond, those that were added come first.
-            let faults: FaultList = added.iter().chain(base.faults.iter()).collect();
+            let Some(faults) = FaultList::of(branch.faults().chain(base.faults.iter().copied()))
+            else {
+                return;
+            };
             let params = Params { faults, ..*base };
             // Its link may leave out other steps than the search did.
-            let replays = |setup| self.bounds().violation.is_in(&Outcome::of(setup));
+            let replays = |setup| self.bounds().property.is_in(&Outcome::of(setup));
             if !branch.has_gaps() || Setup::new(params).is_ok_and(replays) {
                 self.best = Some((size, params));
             }

@@ -15,7 +15,7 @@
 //! let found = search.findings();
 //! let params = found.counterexample.expect("nothing holds a late write back");
 //! let setup = Setup::new(params).expect("what is found can be run");
-//! assert!(bounds.violation.is_in(&Outcome::of(setup)));
+//! assert!(bounds.property.is_in(&Outcome::of(setup)));
 //! ```
 //!
 //! The search goes through one run after the other, and clones the running
@@ -27,15 +27,12 @@ mod branch;
 mod explore;
 mod findings;
 mod injected;
-mod monitor;
 mod scope;
 mod summary;
 mod symmetry;
-mod violation;
 
-pub use bounds::{Bounds, Kinds, SearchedFault};
+pub use bounds::{Bounds, Kinds};
 pub use explore::Search;
 pub use findings::{Findings, SearchAnswer, SearchProgress};
 pub use scope::{Scope, base};
 pub use summary::{Counterexample, SearchSummary, in_plain_words, runs};
-pub use violation::Violation;

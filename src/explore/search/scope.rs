@@ -1,10 +1,10 @@
 //! Which faults a search can add to a run, and for how long.
 
-use super::bounds::{Bounds, Kinds, SearchedFault};
-use crate::show::words::instant;
+use super::bounds::{Bounds, Kinds};
+use crate::show::words::{fault_names, instant};
 use crate::sim::{
-    ClientId, Direction, Duration, FaultKind, FaultList, Params, Restart, Route, Scenario,
-    ServerId, Setup, Workload, limits,
+    Duration, Extent, Fault, FaultKind, FaultList, Params, Restart, Scenario, Setup, TargetKind,
+    Trial, Workload, limits,
 };
 
 /// The run that a search adds faults to. It keeps the faults of a custom run, but not those of any
@@ -79,8 +79,8 @@ impl Scope {
         let starts = || base.clients().map(|client| params.starts.of(client));
         let first = starts().min().unwrap_or_default();
         let span = starts().max().unwrap_or_default().since(first);
-        let own = base.faults().iter().fold(span, |sum, fault| sum + fault.kind.length());
-        let left_out = self.setup.faults().iter().map(|fault| fault.kind.length()).max();
+        let own = base.faults().iter().fold(span, |sum, fault| sum + fault.length());
+        let left_out = self.setup.faults().iter().map(|fault| fault.length()).max();
         ((params.finite_lease() + patience + work + service + messages) * 2 + own)
             .max(left_out.unwrap_or_default())
             .round_up(Duration::from_secs(1))
@@ -107,81 +107,26 @@ impl Scope {
 
     /// Everything that can begin, in the order in which it is tried. What lasts for a while lasts
     /// as long as it can.
-    pub fn faults(&self) -> Vec<FaultKind> {
-        self.bounds.kinds.iter().flat_map(|kind| self.faults_of(kind)).collect()
-    }
-
-    fn faults_of(&self, kind: SearchedFault) -> Vec<FaultKind> {
-        let longest = self.longest();
-        let clients = || self.base.clients();
-        let servers = || ServerId::first(self.base.servers());
-        match kind {
-            SearchedFault::Pause => {
-                clients().map(|client| FaultKind::Pause { client, length: longest }).collect()
-            }
-            SearchedFault::Crash => clients().map(|client| FaultKind::Crash { client }).collect(),
-            SearchedFault::Delay => {
-                let (route, by) = (Route::ToStorage, Some(longest));
-                clients().map(|client| FaultKind::Delay { client, route, by }).collect()
-            }
-            SearchedFault::Partition => {
-                // Where there is one server, it is the service.
-                let several = self.base.servers() > 1;
-                let ends = || std::iter::once(None).chain(servers().filter(|_| several).map(Some));
-                let cuts = |client: ClientId| {
-                    ends().flat_map(move |server| {
-                        let lengths = [Some(longest), None];
-                        lengths.map(|length| FaultKind::Partition { client, server, length })
-                    })
-                };
-                clients().flat_map(cuts).collect()
-            }
-            SearchedFault::Jump if self.base.params().goes_by_client_clocks() => {
-                self.clock_faults(Direction::Ahead)
-            }
-            SearchedFault::Jump => {
-                let jumps = |server| self.jumps().map(|by| FaultKind::Jump { server, by });
-                servers().flat_map(jumps).collect()
-            }
-            SearchedFault::Restart => {
-                let restarts = |server| {
-                    let downs = self.downs().into_iter();
-                    downs.map(move |down| FaultKind::ServerCrash { server, down: Some(down) })
-                };
-                servers().flat_map(restarts).collect()
-            }
-            SearchedFault::Back => self.clock_faults(Direction::Back),
-            SearchedFault::Outage => vec![FaultKind::Outage { length: longest }],
-            SearchedFault::Hang => clients()
-                .flat_map(|client| {
-                    [Some(longest), None].map(|length| FaultKind::Hang { client, length })
-                })
-                .collect(),
-            SearchedFault::Stop => clients().map(|client| FaultKind::Stop { client }).collect(),
-            SearchedFault::Revoke => clients().map(|client| FaultKind::Revoke { client }).collect(),
-            SearchedFault::Failover => vec![FaultKind::Failover],
-            SearchedFault::Split => {
-                clients().map(|client| FaultKind::Split { client, length: None }).collect()
-            }
-            SearchedFault::Lose => {
-                let several = self.base.servers() > 1;
-                let ends = || std::iter::once(None).chain(servers().filter(|_| several).map(Some));
-                let ways = || {
-                    let service =
-                        ends().flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
-                    [Route::ToStorage, Route::FromStorage].into_iter().chain(service)
-                };
-                let losses = |client: ClientId| {
-                    ways().map(move |route| FaultKind::Delay { client, route, by: None })
-                };
-                clients().flat_map(losses).collect()
+    pub fn faults(&self) -> Vec<Fault> {
+        let mut faults = Vec::new();
+        for kind in self.bounds.kinds.iter() {
+            let extents: Vec<Extent> =
+                kind.rules().trials.iter().flat_map(|&it| self.extents(it)).collect();
+            for target in self.base.tried_targets(kind) {
+                faults.extend(extents.iter().map(|&extent| Fault::new(kind, target, extent)));
             }
         }
+        faults
     }
 
-    fn clock_faults(&self, to: Direction) -> Vec<FaultKind> {
-        let set = |client| self.jumps().map(|by| FaultKind::SetClock { client, to, by });
-        self.base.clients().flat_map(set).collect()
+    /// The extents with which a fault begins in a trial.
+    pub fn extents(&self, trial: Trial) -> Vec<Extent> {
+        match trial {
+            Trial::AnyLength => vec![Extent::For(self.longest())],
+            Trial::Downtimes => self.downs().into_iter().map(Extent::For).collect(),
+            Trial::ClockSteps => self.jumps().map(Extent::By).into(),
+            Trial::Only(extent) => vec![extent],
+        }
     }
 
     /// How far it goes in a few sentences.
@@ -205,7 +150,8 @@ impl Scope {
         if most == 0 {
             sentences.push(format!("No fault is added to {run}."));
         } else {
-            let names: Vec<String> = kinds.iter().map(|kind| kind.name().into()).collect();
+            let names: Vec<String> =
+                kinds.iter().map(|kind| fault_names(kind).noun.into()).collect();
             sentences.push(format!("At most {number} added to {run}: {}.", any_of(&names)));
             sentences.extend(begin(kinds));
             sentences.extend(kinds.iter().filter_map(|kind| self.last(kind)));
@@ -224,59 +170,39 @@ impl Scope {
     }
 
     /// How long faults of a kind last, or how far they go.
-    fn last(&self, kind: SearchedFault) -> Option<String> {
-        let longest = self.longest();
+    fn last(&self, kind: FaultKind) -> Option<String> {
+        let (what, rules, longest) = (fault_names(kind).extent?, kind.rules(), self.longest());
         let either = |lengths: &[Duration]| {
             let lengths: Vec<String> = lengths.iter().map(Duration::to_string).collect();
             format!("{} seconds", any_of(&lengths))
         };
-        match kind {
-            SearchedFault::Pause => Some(format!(
-                "A freeze ends at any later step, after {longest} seconds at the latest."
-            )),
-            SearchedFault::Delay => Some(format!(
-                "A late write arrives at any later step, at most {longest} seconds late; no other \
-                 message is late."
-            )),
-            SearchedFault::Partition => Some(format!(
-                "A lost connection is back at any later step, after {longest} seconds at the latest, or \
-                 never."
-            )),
-            SearchedFault::Jump => Some(format!("A clock jumps by {}.", either(&self.jumps()))),
-            SearchedFault::Restart => {
-                Some(format!("A server is down for {}.", either(&self.downs())))
+        let never =
+            if rules.trials.contains(&Trial::Only(Extent::Forever)) { ", or never" } else { "" };
+        Some(match rules.trials.first()? {
+            Trial::AnyLength if rules.targets == [TargetKind::Message] => format!(
+                "{what} at any later step, at most {longest} seconds late; no other message is late."
+            ),
+            Trial::AnyLength => {
+                format!("{what} at any later step, after {longest} seconds at the latest{never}.")
             }
-            SearchedFault::Back => {
-                Some(format!("A client’s clock is set back by {}.", either(&self.jumps())))
-            }
-            SearchedFault::Split => Some("An old server lives on until the run ends.".into()),
-            SearchedFault::Outage => Some(format!(
-                "An outage ends at any later step, after {longest} seconds at the latest."
-            )),
-            SearchedFault::Hang => Some(format!(
-                "A hang ends at any later step, after {longest} seconds at the latest, or never."
-            )),
-            SearchedFault::Crash
-            | SearchedFault::Stop
-            | SearchedFault::Revoke
-            | SearchedFault::Failover
-            | SearchedFault::Lose => None,
-        }
+            Trial::Downtimes => format!("{what} for {}.", either(&self.downs())),
+            Trial::ClockSteps => format!("{what} by {}.", either(&self.jumps())),
+            Trial::Only(_) => format!("{what} until the run ends."),
+        })
     }
 }
 
 /// When faults begin, in words. A late write begins when it is sent.
 fn begin(kinds: Kinds) -> Option<String> {
-    let delay = kinds.contains(SearchedFault::Delay);
+    let delay = kinds.contains(FaultKind::Delay);
     let each =
         if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
-    let at_write =
-        match kinds.contains(SearchedFault::Pause) || kinds.contains(SearchedFault::Crash) {
-            true => ". It can also strike a client just before its first write",
-            false => "",
-        };
+    let at_write = match kinds.contains(FaultKind::Pause) || kinds.contains(FaultKind::Crash) {
+        true => ". It can also strike a client just before its first write",
+        false => "",
+    };
     let latest = instant(limits::LATEST);
-    (kinds != Kinds::NONE.with(SearchedFault::Delay, true))
+    (kinds != Kinds::NONE.with(FaultKind::Delay, true))
         .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
 }
 
@@ -290,5 +216,5 @@ fn any_of(names: &[String]) -> String {
 
 /// How many faults can be added to a run.
 fn room(base: &Setup) -> u8 {
-    (FaultList::MOST - base.params().faults.iter().count()) as u8
+    (FaultList::MOST - base.params().faults.len()) as u8
 }

@@ -4,12 +4,9 @@ use super::bounds::Bounds;
 use super::findings::{Findings, SearchAnswer};
 use super::scope::{Scope, base};
 use crate::show::words::{
-    actor_name, exact, grouped, instant, policy_name, route_name, service_name,
+    Tense, exact, fault_clause, grouped, instant, policy_name, property_clause, service_name,
 };
-use crate::sim::{
-    Anchor, Fault, FaultKind, Node, Outcome, OutcomeClass, Params, Route, ServerId, Setup, Start,
-    Workload,
-};
+use crate::sim::{Anchor, Fault, Outcome, OutcomeClass, Params, Setup, Start, Workload};
 
 /// A run that goes wrong.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -51,7 +48,7 @@ impl SearchSummary {
         let scope = Scope::new(setup, *bounds);
         let base = scope.base();
         let answer = findings.answer();
-        let bad = bounds.violation.in_words();
+        let bad = property_clause(bounds.property);
         let added: Vec<String> =
             added(base, findings).map(|fault| fault_told(fault, base)).collect();
         let words = match answer {
@@ -132,68 +129,17 @@ pub fn runs(number: u64) -> String {
 /// The faults that the search has added to the run that goes wrong.
 fn added<'a>(base: &Setup, findings: &'a Findings) -> impl Iterator<Item = &'a Fault> + use<'a> {
     let faults = findings.counterexample.iter().flat_map(|params| params.faults.iter());
-    let own = base.params().faults.iter().count();
+    let own = base.params().faults.len();
     let all = faults.clone().count();
     faults.take(all.saturating_sub(own))
 }
 
 /// A fault of a list, and when it begins.
 fn fault_told(fault: &Fault, setup: &Setup) -> String {
-    let name = |server| actor_name(Node::Server(server), setup);
-    let what = match fault.kind {
-        FaultKind::Pause { client, length } => {
-            format!("{client} freezes for {}", exact(length))
-        }
-        FaultKind::Crash { client } => format!("{client} crashes"),
-        FaultKind::Outage { length } => {
-            format!("{} is down for {}", service_name(setup.params().service), exact(length))
-        }
-        FaultKind::Hang { client, length } => {
-            format!("{client}’s work hangs for {}", length.map_or("ever".into(), exact))
-        }
-        FaultKind::Stop { client } => format!("{client} is shut down"),
-        FaultKind::Revoke { client } => format!("the lock is taken from {client}"),
-        FaultKind::Delay { client, route, by } => {
-            let message = route_name(client, route, setup);
-            let what = match by {
-                Some(by) => format!("{message} takes {} longer on its way", exact(by)),
-                None => format!("{message} is lost"),
-            };
-            // A late write begins when it is sent, whatever its start says.
-            if route == Route::ToStorage {
-                return what;
-            }
-            what
-        }
-        FaultKind::Partition { client, server, length } => {
-            let end = name(server.unwrap_or(ServerId::FIRST));
-            let end = if server.is_none() && setup.servers() > 1 { "all servers" } else { &end };
-            let length = length.map(|length| format!(" for {}", exact(length)));
-            let length = length.unwrap_or_else(|| " any more".into());
-            format!("{client} and {end} cannot talk{length}")
-        }
-        FaultKind::Jump { server, by } => {
-            format!("the clock of {} jumps ahead by {}", name(server), exact(by))
-        }
-        FaultKind::SetClock { client, to, by } => {
-            let to = to.word();
-            format!("the clock of {client} is set {to} by {}", exact(by))
-        }
-        FaultKind::ServerCrash { server, down } => {
-            let down = down.map(|down| format!(" and is back after {}", exact(down)));
-            format!("{} loses its memory{}", name(server), down.unwrap_or_default())
-        }
-        FaultKind::Failover => format!("{} fails over to another server", name(ServerId::FIRST)),
-        FaultKind::Split { client, length } => {
-            let length = length.map(|length| format!(" for {}", exact(length)));
-            format!(
-                "{} fails over to another server, and {client} still talks to the old one{}",
-                name(ServerId::FIRST),
-                length.unwrap_or_default()
-            )
-        }
-    };
+    let what = fault_clause(fault, setup, Tense::Present);
     match fault.start {
+        // A late write begins when it is sent, whatever its start says.
+        _ if fault.target.writer().is_some() => what,
         Start::At(at) => format!("{} into the run {what}", instant(at)),
         Start::After { client, anchor, offset } => {
             let point = match anchor {
@@ -214,7 +160,7 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
 /// The settings that an answer is about, in a few words.
 fn asked(setup: &Setup) -> String {
     let Params { service, storage, clients, work, .. } = *setup.params();
-    let faults = match setup.params().faults.iter().count() {
+    let faults = match setup.params().faults.len() {
         0 => String::new(),
         1 => ", with the fault that is set".into(),
         count => format!(", with the {count} faults that are set"),
@@ -247,7 +193,7 @@ mod tests {
     #[test]
     fn a_run_that_goes_wrong_is_told_with_its_faults_and_can_be_opened() {
         let told = told("renew=off", "overwritten:1:delay");
-        assert!(told.words.starts_with("A’s write takes 5"), "{}", told.words);
+        assert!(told.words.starts_with("A’s write is 5"), "{}", told.words);
         assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
         let bad = told.bad.expect("it goes wrong");
         assert!(bad.query.contains("faults=delay:A-storage:write:"), "{}", bad.query);
@@ -334,14 +280,14 @@ mod tests {
         let wanted = [
             "after A has decided to write, and before anything else, A freezes for 2 s",
             "0.25 s into the run B crashes",
-            "1 s into the run A and all servers cannot talk for 3 s",
-            "1 s into the run B and redis 2 cannot talk any more",
+            "1 s into the run A is cut off from Redlock for 3 s",
+            "1 s into the run B is cut off from redis 2 for good",
             "2 s into the run the clock of redis 3 jumps ahead by 6 s",
-            "2 s into the run redis 1 loses its memory and is back after 0.1 s",
-            "A’s write takes 4 s longer on its way",
-            "1 s into the run redis 1 fails over to another server",
-            "1 s into the run the clock of A is set back by 6 s",
-            "1 s into the run redis 1 fails over to another server, and A still talks to the old one for 10 s",
+            "2 s into the run redis 1 forgets its keys, and is back after 0.1 s",
+            "A’s write is 4 s late",
+            "1 s into the run Redlock fails over",
+            "1 s into the run A’s clock is set back by 6 s",
+            "1 s into the run Redlock fails over while A stays with the old server for 10 s",
         ];
         assert_eq!(told, wanted);
     }

@@ -1,6 +1,6 @@
 //! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
 
-use crate::sim::{FaultKind, ServerId, Setup};
+use crate::sim::{ServerId, Setup};
 
 /// Some lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -14,8 +14,8 @@ impl Servers {
         if setup.params().jitter.is_zero() {
             servers.0 = (1 << setup.servers()) - 1;
         }
-        for fault in setup.faults() {
-            if let Some(server) = server_of(fault.kind) {
+        for fault in setup.faults().iter() {
+            if let Some(server) = fault.target.server() {
                 servers.remove(server);
             }
         }
@@ -36,23 +36,5 @@ impl Servers {
 
     pub fn count(self) -> u32 {
         self.0.count_ones()
-    }
-}
-
-/// The server to which a fault happens, if it is one of several.
-pub fn server_of(kind: FaultKind) -> Option<ServerId> {
-    match kind {
-        FaultKind::Partition { server, .. } => server,
-        FaultKind::Delay { route, .. } => route.server(),
-        FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } => Some(server),
-        FaultKind::Pause { .. }
-        | FaultKind::Outage { .. }
-        | FaultKind::Crash { .. }
-        | FaultKind::Stop { .. }
-        | FaultKind::Revoke { .. }
-        | FaultKind::SetClock { .. }
-        | FaultKind::Failover
-        | FaultKind::Hang { .. }
-        | FaultKind::Split { .. } => None,
     }
 }

@@ -20,8 +20,10 @@ pub fn json(trace: &Trace, query: &str) -> String {
         .map(|(index, event)| event_json(trace, event, text(index)))
         .collect();
     let proofs = trace.proofs();
-    let proofs: Map<String, Value> =
-        proofs.iter().map(|proof| (proof.fact.word().into(), value!(proof.events))).collect();
+    let proofs: Map<String, Value> = proofs
+        .iter()
+        .filter_map(|proof| Some((proof.property.proof_key()?.into(), value!(proof.events))))
+        .collect();
     let Verdict { title, reason, causes, .. } = verdict(&Run::new(trace.clone()));
     let verdict = value!({ "title": title, "reason": reason, "causes": causes });
     value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()

@@ -6,8 +6,8 @@ mod progress;
 mod reads;
 
 use crate::sim::{
-    ClientId, Duration, Ended, EventKind, Fact, Policy, Proof, Setup, Time, Token, Trace, Workload,
-    Write,
+    ClientId, Duration, Ended, EventKind, Policy, Proof, Property, Setup, Time, Token, Trace,
+    Workload, Write,
 };
 
 pub use parts::{
@@ -273,10 +273,10 @@ impl Run {
     }
 
     fn note_writes(&mut self, proofs: &[Proof]) {
-        let proves = |fact: Fact, event: usize| {
-            proofs
-                .iter()
-                .any(|proof| proof.fact == fact && proof.events.binary_search(&event).is_ok())
+        let proves = |property: Property, event: usize| {
+            proofs.iter().any(|proof| {
+                proof.property == property && proof.events.binary_search(&event).is_ok()
+            })
         };
         for (index, event) in self.trace.events.iter().enumerate() {
             match event.kind {
@@ -295,7 +295,7 @@ impl Run {
                         Workload::Leader => union(unread.iter().map(|it| it.write.client)),
                         Workload::Cron => Vec::new(),
                     };
-                    let late = proves(Fact::LateAccepted, index);
+                    let late = proves(Property::LateWrite, index);
                     self.saved.push(Saved {
                         event: index,
                         at: event.at,
@@ -304,11 +304,11 @@ impl Run {
                         late,
                         parts,
                         lost,
-                        is_duplicate: proves(Fact::Duplicates, index),
+                        is_duplicate: proves(Property::Duplicate, index),
                     });
                 }
                 EventKind::WriteRejected { write, why } => {
-                    let late = proves(Fact::LateRejected, index);
+                    let late = proves(Property::LateRefusal, index);
                     self.refused.push(Refused { event: index, at: event.at, write, late, why });
                 }
                 _ => {}
@@ -317,7 +317,7 @@ impl Run {
     }
 
     fn find_double(&self, proofs: &[Proof]) -> Option<LeaseOverlap> {
-        let proof = proofs.iter().find(|proof| proof.fact == Fact::LeaseOverlap)?;
+        let proof = proofs.iter().find(|proof| proof.property == Property::LeaseOverlap)?;
         let at = |place: usize| proof.events.get(place).map(|&event| self.trace.events[event].at);
         let (from, to) = (at(0)?, at(1).unwrap_or(self.end));
         let had = |client: &&ClientAttempt| {

@@ -4,13 +4,13 @@ use crate::diagnosis::{Cause, without};
 use crate::link::{Key, schema};
 use crate::show::phrases::{number, seconds, times};
 use crate::show::run::Run;
-use crate::show::words::{grouped, list, message_name, route_name, server_name, service_name};
-use crate::sim::{ClockSetting, Ended, EventKind, FaultKind, JobOfA, RenewMode, Renewal, Trace};
+use crate::show::words::{Tense, fault_clause, list, message_name, service_name};
+use crate::sim::{Ended, EventKind, Fault, FaultKind, JobOfA, RenewMode, Renewal, Target, Trace};
 
 /// Some causes as one clause in the past tense.
 pub fn clauses(run: &Run, causes: &[Cause]) -> String {
     let clause = |cause: &Cause| match cause {
-        Cause::Fault(it) => fault(run, it.kind),
+        Cause::Fault(it) => fault(run, it),
         Cause::Setting(key) => {
             setting(run, key).unwrap_or_else(|| format!("the run had {}", cause.print(run.setup())))
         }
@@ -42,67 +42,33 @@ pub fn clauses(run: &Run, causes: &[Cause]) -> String {
     )
 }
 
-fn fault(run: &Run, kind: FaultKind) -> String {
-    let (setup, params) = (run.setup(), run.setup().params());
-    let service = service_name(params.service);
-    let is_slewed = params.clock == ClockSetting::Slew;
-    match kind {
-        FaultKind::Pause { client, length } => format!("{client} froze for {}", seconds(length)),
-        FaultKind::Crash { client } => format!("{client} crashed"),
-        FaultKind::Outage { length } => format!("{service} was down for {}", seconds(length)),
-        FaultKind::Hang { client, length: None } => format!("{client}’s work hung"),
-        FaultKind::Hang { client, length: Some(length) } => {
-            format!("{client}’s work hung for {}", seconds(length))
-        }
-        FaultKind::Stop { client } => format!("{client} was shut down"),
-        FaultKind::Revoke { client }
-            if run.turns.iter().any(|it| (it.client, it.why) == (client, Some(Ended::Revoked))) =>
+fn fault(run: &Run, fault: &Fault) -> String {
+    let setup = run.setup();
+    let clause = fault_clause(fault, setup, Tense::Past);
+    let ended = |why| run.turns.iter().filter(move |turn| turn.why == Some(why));
+    match (fault.kind, fault.target) {
+        (FaultKind::Revoke, Target::Client(client))
+            if !ended(Ended::Revoked).any(|it| it.client == client) =>
         {
-            format!("the lock was taken from {client}")
+            format!("{client} was thrown out by {}", service_name(setup.params().service))
         }
-        FaultKind::Revoke { client } => format!("{client} was thrown out by {service}"),
-        FaultKind::Delay { client, route, by } => {
+        (FaultKind::Failover, _) if let Some(turn) = ended(Ended::Forgotten).next() => {
+            format!("{clause} and forgot {}’s lock", turn.client)
+        }
+        (_, Target::Message(client, route)) => {
             let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
-            let message = match delayed.find(|it| (it.route, it.by) == (route, by)) {
-                Some(delayed) => message_name(client, route, delayed.topic, setup),
-                None => route_name(client, route, setup),
+            let Some(delayed) =
+                delayed.find(|it| (it.route, it.by) == (route, fault.extent.length()))
+            else {
+                return clause;
             };
-            match by {
+            let message = message_name(client, route, delayed.topic, setup);
+            match delayed.by {
                 Some(by) => format!("{message} was {} late", seconds(by)),
                 None => format!("{message} never arrived"),
             }
         }
-        FaultKind::Partition { client, server, length } => {
-            let end = server.map_or(service.into(), |server| server_name(server, setup));
-            let length = length.map(|it| format!(" for {}", seconds(it))).unwrap_or_default();
-            format!("{client} was cut off from {end}{length}")
-        }
-        FaultKind::Jump { server, .. } if is_slewed => {
-            let rate = grouped(params.slew.get().into());
-            format!("the clock of {} ran {rate} ppm too fast", server_name(server, setup))
-        }
-        FaultKind::Jump { .. } if params.profile().has_transactions => {
-            "the database’s clock jumped".into()
-        }
-        FaultKind::Jump { server, .. } => {
-            format!("the clock of {} jumped", server_name(server, setup))
-        }
-        FaultKind::SetClock { client, .. } => format!("{client}’s clock was wrong"),
-        FaultKind::ServerCrash { server, down: Some(_) } => {
-            format!("{} forgot its keys", server_name(server, setup))
-        }
-        FaultKind::ServerCrash { server, down: None } => {
-            format!("{} went down", server_name(server, setup))
-        }
-        FaultKind::Failover => {
-            match run.turns.iter().find(|turn| turn.why == Some(Ended::Forgotten)) {
-                Some(turn) => format!("{service} failed over and forgot {}’s lock", turn.client),
-                None => format!("{service} failed over"),
-            }
-        }
-        FaultKind::Split { client, .. } => {
-            format!("{service} failed over while {client} stayed with the old server")
-        }
+        _ => clause,
     }
 }
 
@@ -162,9 +128,7 @@ pub fn careless_renewal(run: &Run) -> Option<String> {
 /// Whether a cause is about a length of time, which readers compare with the lease.
 pub fn takes_time(cause: &Cause) -> bool {
     match cause {
-        Cause::Fault(fault) => {
-            fault.kind.has_variable_length() || matches!(fault.kind, FaultKind::Partition { .. })
-        }
+        Cause::Fault(fault) => fault.has_variable_length() || fault.kind == FaultKind::Partition,
         Cause::Setting(key) => [&schema::JOB, &schema::WORK, &schema::LATENCY].contains(key),
     }
 }
@@ -173,7 +137,7 @@ pub fn takes_time(cause: &Cause) -> bool {
 /// of a client's servers anyway.
 pub fn is_worth_naming(run: &Run, condition: &Cause) -> bool {
     match condition {
-        Cause::Fault(fault) => !matches!(fault.kind, FaultKind::Partition { server: Some(_), .. }),
+        Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
         Cause::Setting(key) => {
             [&schema::WORK, &schema::RENEW, &schema::LATENCY, &schema::DEADLINE, &schema::HOLD]
                 .contains(key)

@@ -6,10 +6,10 @@ mod progress;
 
 use super::phrases::{about, never_get_the_lock, number, owners, seconds, times};
 use super::run::Run;
-use super::words::{capital, clients, service_name};
-use crate::diagnosis::{Cause, Diagnosis, Finding, Harm, diagnose};
+use super::words::{capital, clients, property_clause, service_name};
+use crate::diagnosis::{Cause, Diagnosis, Finding, diagnose};
 use crate::link::schema;
-use crate::sim::{ClientId, Ending, OutcomeClass, Policy, Time, Workload};
+use crate::sim::{ClientId, Ending, OutcomeClass, Policy, Property, Time, Workload};
 use causes::{careless_renewal, clauses, is_worth_naming, takes_time};
 
 /// The end of a run in a few sentences.
@@ -33,7 +33,7 @@ pub fn verdict(run: &Run) -> Verdict {
         OutcomeClass::Corrupted | OutcomeClass::Duplicated | OutcomeClass::AtRisk => {
             findings.first()
         }
-        OutcomeClass::Stuck => findings.iter().find(|it| it.harm == Harm::NoProgress),
+        OutcomeClass::Stuck => findings.iter().find(|it| it.harm == Property::Stuck),
         OutcomeClass::Interrupted => findings.last(),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => None,
     };
@@ -54,7 +54,7 @@ pub fn verdict(run: &Run) -> Verdict {
     if !conditions.is_empty() {
         reason += &format!(" Also, {}.", clauses(run, &conditions));
     }
-    if main.is_some_and(|main| main.harm == Harm::Stepdown) {
+    if main.is_some_and(|main| main.harm == Property::Stepdown) {
         reason += progress::price(run);
     }
     for other in findings.iter().filter(|finding| Some(*finding) != main) {
@@ -67,7 +67,7 @@ pub fn verdict(run: &Run) -> Verdict {
             {
                 reason.extend(progress::stranded(run));
             }
-        } else if other.harm != Harm::LateWrite {
+        } else if other.harm != Property::LateWrite {
             reason += &format!(" {}", self::title(run, other));
         }
     }
@@ -94,46 +94,45 @@ fn dead_before_overlap(run: &Run, victims: &[ClientId]) -> Option<ClientId> {
 fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
     let who = clients(victims);
     match harm {
-        Harm::LostUpdate => format!("{} is lost.", data_of(&gone_and_restored(run, victims).0)),
-        Harm::LeaseOverlap if let Some(dead) = dead_before_overlap(run, victims) => {
+        Property::LostUpdate => format!("{} is lost.", data_of(&gone_and_restored(run, victims).0)),
+        Property::LeaseOverlap if let Some(dead) = dead_before_overlap(run, victims) => {
             format!("The lock passed on early, but {dead} had crashed.")
         }
-        Harm::LeaseOverlap => format!("{who} had the lock at once."),
-        Harm::LateWrite if run.workload() == Workload::Cron => {
+        Property::LeaseOverlap => format!("{who} had the lock at once."),
+        Property::LateWrite if run.workload() == Workload::Cron => {
             format!("{who} sent an e-mail without the lock.")
         }
-        Harm::LateWrite if run.trace.outcome.lease_overlap.is_zero() => {
+        Property::LateWrite if run.trace.outcome.lease_overlap.is_zero() => {
             "Nothing is lost, by luck.".into()
         }
-        Harm::LateWrite => format!("{who} wrote late."),
-        Harm::Duplicate => format!(
+        Property::LateWrite => format!("{who} wrote late."),
+        Property::Duplicate => format!(
             "The e-mail is sent {}.",
             times(run.jobs.iter().map(|job| job.sent).max().unwrap_or_default())
         ),
-        Harm::MissedJob if let Some(length) = progress::skipped_for(run) => {
+        Property::MissedJob if let Some(length) = progress::skipped_for(run) => {
             format!("No other job starts for {}.", about(length))
         }
-        Harm::MissedJob => format!(
+        Property::MissedJob => format!(
             "The job did not run for {}.",
             seconds(run.setup().params().every * run.longest_miss().len() as u64)
         ),
-        Harm::Stepdown
+        Property::Stepdown
             if run
                 .tries()
                 .any(|it| victims.contains(&it.id) && it.freezes.len() + it.hangs.len() > 0) =>
         {
             format!("{who} gave up before the lock was lost.")
         }
-        Harm::Stepdown => format!(
+        Property::Stepdown => format!(
             "{who} gave up, though {} healthy.",
             if victims.len() > 1 { "they were" } else { "it was" }
         ),
-        Harm::NoProgress if run.workload() == Workload::Cron => "The job never runs again.".into(),
-        Harm::NoProgress if run.workload() == Workload::Leader => {
-            "No leader works any more.".into()
-        }
-        Harm::NoProgress if victims.is_empty() => "Nothing is saved.".into(),
-        Harm::NoProgress => never_get_the_lock(run, victims),
+        Property::Stuck if run.workload() == Workload::Cron => "The job never runs again.".into(),
+        Property::Stuck if run.workload() == Workload::Leader => "No leader works any more.".into(),
+        Property::Stuck if victims.is_empty() => "Nothing is saved.".into(),
+        Property::Stuck => never_get_the_lock(run, victims),
+        other => capital(property_clause(*other)) + ".",
     }
 }
 
@@ -164,12 +163,12 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
     if !why.ends_with(')')
         && causes.iter().all(takes_time)
         && has_lapsed
-        && *harm != Harm::NoProgress
+        && *harm != Property::Stuck
     {
         why += &format!(" on a lease of {}", seconds(run.setup().granted_lease()));
     }
     match harm {
-        Harm::LostUpdate => match gone_and_restored(run, victims).1.as_slice() {
+        Property::LostUpdate => match gone_and_restored(run, victims).1.as_slice() {
             [] => loss(run, causes, why),
             back => format!(
                 "{} {} was overwritten too, but came back with a later write.",
@@ -177,14 +176,14 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
                 data_of(back)
             ),
         },
-        Harm::LeaseOverlap => format!("{why}. Nothing was lost this time."),
-        Harm::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
-        Harm::MissedJob => format!("{why}.{}", progress::missed(run)),
-        Harm::Stepdown => why + ".",
-        Harm::LateWrite if run.workload() == Workload::Cron => {
+        Property::LeaseOverlap => format!("{why}. Nothing was lost this time."),
+        Property::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
+        Property::MissedJob => format!("{why}.{}", progress::missed(run)),
+
+        Property::LateWrite if run.workload() == Workload::Cron => {
             format!("{why}. Nobody else sent it this time.")
         }
-        Harm::LateWrite => {
+        Property::LateWrite => {
             let late = run.first_late_save();
             let luck = match run
                 .held_back
@@ -198,10 +197,11 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
             };
             format!("{why}. {} wrote late, but {luck}.", clients(victims))
         }
-        Harm::NoProgress => match run.trace.outcome.dropped.first() {
+        Property::Stuck => match run.trace.outcome.dropped.first() {
             Some(client) => format!("{why}. {client} lost its place in the queue."),
             None => format!("{why}.{}", progress::stranded(run).unwrap_or_default()),
         },
+        _ => why + ".",
     }
 }
 

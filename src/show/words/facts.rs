@@ -2,14 +2,14 @@
 
 use super::log::Line;
 use super::names::{exact, list};
-use crate::sim::{Duration, Fact, Proof, Trace};
+use crate::sim::{Amount, Proof, Property, Trace};
 
 /// The facts, one sentence each, the worst first.
 pub fn facts(trace: &Trace, lines: &[Line]) -> Vec<String> {
     let mut facts: Vec<String> =
         trace.proofs().iter().map(|proof| fact(trace, lines, proof)).collect();
-    if trace.outcome.missed > 0 {
-        facts.push(format!("Jobs that did not run: {}.", trace.outcome.missed));
+    if Property::MissedJob.is_in(&trace.outcome) {
+        facts.push(amount(Property::MissedJob, trace) + ".");
     }
     let waits = trace.outcome.waits.iter().map(|(client, wait)| {
         let wait = exact(*wait);
@@ -22,28 +22,50 @@ pub fn facts(trace: &Trace, lines: &[Line]) -> Vec<String> {
     facts
 }
 
-fn fact(trace: &Trace, lines: &[Line], Proof { fact, events }: &Proof) -> String {
-    let outcome = &trace.outcome;
-    let for_a_while = |what: &str, length: Duration| [what, " for ", &exact(length)].concat();
-    let count = |what: &str, number: u32| [what, ": ", &number.to_string()].concat();
-    let what = match fact {
-        Fact::Overwritten => {
-            count("Late writes that replaced a later holder’s value", outcome.overwritten)
+/// What went wrong, in words that follow "Can it happen that".
+pub fn property_clause(property: Property) -> &'static str {
+    property_words(property).0
+}
+
+/// The clause for a property, and the heading of its amount.
+fn property_words(property: Property) -> (&'static str, &'static str) {
+    match property {
+        Property::LostUpdate => ("data is lost", "Writes that replaced unread data"),
+        Property::Overwritten => {
+            ("a late write replaces newer data", "Late writes that replaced a later holder’s value")
         }
-        Fact::LostUpdates => count("Writes that replaced unread data", outcome.lost_updates),
-        Fact::Duplicates => count("E-mails that were sent again", outcome.duplicates),
-        Fact::Stepdowns => count("Leaders that gave up while they had the lock", outcome.stepdowns),
-        Fact::LateAccepted => count("Late writes accepted", outcome.late_accepted),
-        Fact::LateRejected => count("Late writes refused", outcome.late_rejected),
-        Fact::Conflicts => count("Writes refused that were not late", outcome.conflicts),
-        Fact::LeaseOverlap => {
-            for_a_while("Two clients could rely on the lock", outcome.lease_overlap)
+        Property::Duplicate => ("an e-mail is sent twice", "E-mails that were sent again"),
+        Property::LeaseOverlap => {
+            ("two clients may rely on the lock at once", "Two clients could rely on the lock")
         }
-        Fact::BeliefOverlap => {
-            for_a_while("Two clients believed to hold the lock", outcome.belief_overlap)
-        }
-        Fact::HeldByDead => for_a_while("A dead client held the lock", outcome.held_by_dead),
-    };
+        Property::LateWrite => ("a late write is accepted", "Late writes accepted"),
+        Property::Stuck => ("the work is stuck for ever", "Work that is stuck"),
+        Property::MissedJob => ("a job does not run", "Jobs that did not run"),
+        Property::Stepdown => (
+            "a leader gives up while it has the lock",
+            "Leaders that gave up while they had the lock",
+        ),
+        Property::BeliefOverlap => (
+            "two clients think at once that they have the lock",
+            "Two clients believed to hold the lock",
+        ),
+        Property::HeldByDead => ("a dead client holds the lock", "A dead client held the lock"),
+        Property::LateRefusal => ("a late write is refused", "Late writes refused"),
+        Property::Conflict => ("a write in time is refused", "Writes refused that were not late"),
+        Property::Fenced => ("a token or a key is refused", "Writes refused for a token or a key"),
+    }
+}
+
+fn amount(property: Property, trace: &Trace) -> String {
+    let (_, heading) = property_words(property);
+    match property.amount(&trace.outcome) {
+        Amount::Count(count) => format!("{heading}: {count}"),
+        Amount::Length(length) => format!("{heading} for {}", exact(length)),
+    }
+}
+
+fn fact(trace: &Trace, lines: &[Line], Proof { property, events }: &Proof) -> String {
+    let what = amount(*property, trace);
     let mut steps: Vec<String> = events.iter().map(|event| step(lines, *event)).collect();
     steps.dedup();
     let word = if steps.len() == 1 { " (step " } else { " (steps " };

@@ -9,8 +9,9 @@ mod services;
 pub mod settings;
 mod steps;
 
-pub use facts::facts;
-pub(crate) use faults::{message_name, route_name};
+pub use facts::{facts, property_clause};
+pub(crate) use faults::message_name;
+pub use faults::{Tense, fault_choice, fault_clause, fault_names};
 pub(crate) use folds::Folds;
 pub use log::{Line, log, log_text};
 pub use names::{

@@ -11,7 +11,7 @@ use crate::sim::clock::{ClientClock, Clock};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
 use crate::sim::event_queue::Scheduled;
-use crate::sim::fault::FaultKind;
+use crate::sim::fault::{FaultKind, Target};
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::sim::time::{Duration, Time};
@@ -205,10 +205,8 @@ impl Keys {
         server.clock = Clock::default();
         let was_down = std::mem::take(&mut server.down) > 0;
         // The old primary does not come back in the replica's place.
-        context.event_queue.cancel(|what| match what {
-            Scheduled::FaultEnds(FaultKind::ServerCrash { server, .. }) => *server == PRIMARY,
-            _ => false,
-        });
+        let comeback = Scheduled::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
+        context.event_queue.cancel(|what| *what == comeback);
         let lost = server.key;
         let key = known.key.filter(|key| key.gone > self.slowest_reading(PRIMARY, context.now));
         if lost.map(|key| key.value) != key.map(|key| key.value) {

@@ -1,171 +1,183 @@
 //! Begins and ends the faults of a run.
 
-use super::World;
+use super::{Actors, World};
 use crate::sim::choice::ClockSetting;
 use crate::sim::client::Client;
+use crate::sim::context::Context;
 use crate::sim::event::{EventKind, Observer};
 use crate::sim::event_queue::Scheduled;
-use crate::sim::fault::FaultKind;
+use crate::sim::fault::{Direction, Extent, Fault, FaultKind, Target};
 use crate::sim::message::Message;
-use crate::sim::node::{Node, ServerId};
-use crate::sim::time::Time;
+use crate::sim::node::{ClientId, Node, ServerId};
+use crate::sim::time::{Duration, Time};
+
+const SERVICE: Node = Node::Server(ServerId::FIRST);
+
+impl Actors<'_> {
+    /// Lets a fault begin now, and plans its end.
+    fn begin_fault(&mut self, fault: Fault, context: &mut Context) {
+        let Fault { kind, target, extent, .. } = fault;
+        let (mut lasts, amount) = (extent.length(), extent.amount().unwrap_or_default());
+        match (kind, target) {
+            (FaultKind::Pause | FaultKind::Outage | FaultKind::Hang, _)
+                if lasts == Some(Duration::ZERO) =>
+            {
+                return;
+            }
+            (FaultKind::Pause, Target::Client(id)) => self.client(id).pause(amount, context),
+            (FaultKind::Crash, Target::Client(id)) => self.client(id).crash(context),
+            (FaultKind::Hang, Target::Client(id)) => self.client(id).hang(context),
+            (FaultKind::Stop, Target::Client(id)) => self.client(id).stop(context),
+            (FaultKind::Revoke, Target::Client(id)) => self.service.revoke(id, context),
+            (FaultKind::Jump, Target::Client(id)) => {
+                self.set_client_clock(id, Direction::Ahead, amount, context)
+            }
+            (FaultKind::Back, Target::Client(id)) => {
+                self.set_client_clock(id, Direction::Back, amount, context)
+            }
+            (FaultKind::Jump, Target::Server(server)) => {
+                let (how, rate) = (context.setup.params().clock, context.setup.params().slew);
+                let what = match how {
+                    ClockSetting::Step => EventKind::Jumped { by: amount },
+                    ClockSetting::Slew => EventKind::Slewed { by: amount, rate },
+                };
+                context.emit(Node::Server(server), what);
+                self.service.set_clock(server, amount, how, context);
+            }
+            (FaultKind::Delay | FaultKind::Lose, Target::Message(id, route)) => {
+                // The fault is over when it has met its message.
+                return context.network.delay_next(id, route, lasts, context.setup.servers());
+            }
+            (FaultKind::Partition, Target::Connection(id, server)) => {
+                if context.network.partition(id, server) {
+                    context.emit(Node::Client(id), EventKind::CutOff { server, length: lasts });
+                    self.service.watch_link(id, context);
+                }
+            }
+            (FaultKind::Restart, Target::Server(server)) => {
+                self.service.stop(server, lasts, context)
+            }
+            (FaultKind::Failover, Target::Service) => lasts = Some(self.service.fail_over(context)),
+            (FaultKind::Outage, Target::Service) => {
+                *self.outages += 1;
+                if *self.outages == 1 {
+                    context.emit(SERVICE, EventKind::OutageBegan);
+                    self.service.set_down(true, context);
+                }
+            }
+            (FaultKind::Split, Target::Client(id)) => {
+                if !self.service.split(id, lasts, context) {
+                    // A leader that has lost the others is no help, so its client is as good as cut
+                    // off.
+                    let cut =
+                        Fault::new(FaultKind::Partition, Target::Connection(id, None), extent);
+                    self.begin_fault(cut, context);
+                    let failover =
+                        Fault::new(FaultKind::Failover, Target::Service, Extent::Instant);
+                    return self.begin_fault(failover, context);
+                }
+            }
+            // The table rules out other targets. The kinds are listed, so that a new one is missed.
+            (
+                FaultKind::Pause
+                | FaultKind::Crash
+                | FaultKind::Delay
+                | FaultKind::Partition
+                | FaultKind::Jump
+                | FaultKind::Restart
+                | FaultKind::Failover
+                | FaultKind::Lose
+                | FaultKind::Back
+                | FaultKind::Split
+                | FaultKind::Outage
+                | FaultKind::Hang
+                | FaultKind::Stop
+                | FaultKind::Revoke,
+                _,
+            ) => return,
+        }
+        if let Some(length) = lasts {
+            context.event_queue.schedule(context.now + length, Scheduled::FaultEnds(kind, target));
+        }
+    }
+
+    fn end_fault(&mut self, kind: FaultKind, target: Target, context: &mut Context) {
+        match (kind, target) {
+            (FaultKind::Pause, Target::Client(id)) => self.client(id).resume(context),
+            (FaultKind::Hang, Target::Client(id)) => self.client(id).end_hang(context),
+            (FaultKind::Split, Target::Client(id)) => self.service.heal_split_brain(id, context),
+            (FaultKind::Restart, Target::Server(server)) => self.service.restart(server, context),
+            (FaultKind::Partition, Target::Connection(id, server)) => {
+                if context.network.heal(id, server) {
+                    context.emit(Node::Client(id), EventKind::Reconnected { server });
+                    self.service.watch_link(id, context);
+                }
+            }
+            (FaultKind::Failover, _) => {
+                self.service.recover(context);
+                self.retry_writes(context);
+            }
+            (FaultKind::Outage, _) => {
+                *self.outages -= 1;
+                if *self.outages == 0 {
+                    context.emit(SERVICE, EventKind::OutageEnded);
+                    self.service.set_down(false, context);
+                    self.retry_writes(context);
+                }
+            }
+            (
+                FaultKind::Pause
+                | FaultKind::Crash
+                | FaultKind::Delay
+                | FaultKind::Partition
+                | FaultKind::Jump
+                | FaultKind::Restart
+                | FaultKind::Lose
+                | FaultKind::Back
+                | FaultKind::Split
+                | FaultKind::Hang
+                | FaultKind::Stop
+                | FaultKind::Revoke,
+                _,
+            ) => {}
+        }
+    }
+
+    fn set_client_clock(
+        &mut self,
+        id: ClientId,
+        to: Direction,
+        by: Duration,
+        context: &mut Context,
+    ) {
+        if let Some(clock) = self.client(id).set_clock(to, by, context) {
+            self.service.set_client_clock(id, clock, context);
+        }
+    }
+
+    fn client(&mut self, id: ClientId) -> &mut Client {
+        &mut self.clients[id.index()]
+    }
+}
 
 impl World {
     pub(super) fn begin(&mut self, number: usize, observer: &mut dyn Observer) {
         if let Some(fault) = self.faults.get(number) {
             observer.fault_begins(number, self.now);
-            self.inject_now(fault.kind, observer);
+            self.inject_now(fault, observer);
         }
     }
 
-    /// Lets a fault begin now, and plans its end.
-    pub(super) fn inject_now(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
-        self.note_fault();
-        let lasts = match kind {
-            FaultKind::Pause { length, .. }
-            | FaultKind::Outage { length }
-            | FaultKind::Hang { length: Some(length), .. }
-                if length.is_zero() =>
-            {
-                None
-            }
-            FaultKind::Outage { length } => {
-                self.outages += 1;
-                if self.outages == 1 {
-                    self.with(observer, |actors, context| {
-                        context.emit(Node::Server(ServerId::FIRST), EventKind::OutageBegan);
-                        actors.service.set_down(true, context);
-                    });
-                }
-                Some(length)
-            }
-            FaultKind::Hang { client, length } => {
-                self.with_client(client, observer, Client::hang);
-                length
-            }
-            FaultKind::Stop { client } => {
-                self.with_client(client, observer, Client::stop);
-                None
-            }
-            FaultKind::Revoke { client } => {
-                self.with(observer, |actors, context| actors.service.revoke(client, context));
-                None
-            }
-            FaultKind::Pause { client, length } => {
-                self.with_client(client, observer, |client, context| client.pause(length, context));
-                Some(length)
-            }
-            FaultKind::Crash { client } => {
-                self.with_client(client, observer, Client::crash);
-                None
-            }
-            FaultKind::Delay { client, route, by } => {
-                self.network.delay_next(client, route, by, self.setup.servers());
-                None
-            }
-            FaultKind::Partition { client, server, length } => {
-                if self.network.partition(client, server) {
-                    self.with(observer, |actors, context| {
-                        context.emit(Node::Client(client), EventKind::CutOff { server, length });
-                        actors.service.watch_link(client, context);
-                    });
-                }
-                length
-            }
-            FaultKind::Jump { server, by } => {
-                self.with(observer, |actors, context| {
-                    let (how, rate) = (context.setup.params().clock, context.setup.params().slew);
-                    let what = match how {
-                        ClockSetting::Step => EventKind::Jumped { by },
-                        ClockSetting::Slew => EventKind::Slewed { by, rate },
-                    };
-                    context.emit(Node::Server(server), what);
-                    actors.service.set_clock(server, by, how, context);
-                });
-                None
-            }
-            FaultKind::SetClock { client, to, by } => {
-                self.with(observer, |actors, context| {
-                    if let Some(clock) = actors.clients[client.index()].set_clock(to, by, context) {
-                        actors.service.set_client_clock(client, clock, context);
-                    }
-                });
-                None
-            }
-            FaultKind::ServerCrash { server, down } => {
-                self.with(observer, |actors, context| actors.service.stop(server, down, context));
-                down
-            }
-            FaultKind::Failover => {
-                Some(self.with(observer, |actors, context| actors.service.fail_over(context)))
-            }
-            FaultKind::Split { client, length } => {
-                let lives_on = self.with(observer, |actors, context| {
-                    actors.service.split(client, length, context)
-                });
-                if lives_on {
-                    length
-                } else {
-                    // A leader that has lost the others is no help, so its client is as good as cut
-                    // off.
-                    self.inject_now(
-                        FaultKind::Partition { client, server: None, length },
-                        observer,
-                    );
-                    self.inject_now(FaultKind::Failover, observer);
-                    None
-                }
-            }
-        };
-        if let Some(length) = lasts {
-            self.event_queue.schedule(self.now + length, Scheduled::FaultEnds(kind));
+    pub(super) fn inject_now(&mut self, fault: Fault, observer: &mut dyn Observer) {
+        if fault.is_possible(&self.setup.params().profile(), self.setup.params().clients) {
+            self.note_fault();
+            self.with(observer, |actors, context| actors.begin_fault(fault, context));
         }
     }
 
-    pub(super) fn finish(&mut self, kind: FaultKind, observer: &mut dyn Observer) {
+    pub(super) fn finish(&mut self, kind: FaultKind, target: Target, observer: &mut dyn Observer) {
         self.note_fault();
-        match kind {
-            FaultKind::Outage { .. } => {
-                self.outages -= 1;
-                if self.outages == 0 {
-                    self.with(observer, |actors, context| {
-                        context.emit(Node::Server(ServerId::FIRST), EventKind::OutageEnded);
-                        actors.service.set_down(false, context);
-                        actors.retry_writes(context);
-                    });
-                }
-            }
-            FaultKind::Hang { client, .. } => self.with_client(client, observer, Client::end_hang),
-            FaultKind::Pause { client, .. } => self.with_client(client, observer, Client::resume),
-            FaultKind::Partition { client, server, .. } => {
-                if self.network.heal(client, server) {
-                    self.with(observer, |actors, context| {
-                        context.emit(Node::Client(client), EventKind::Reconnected { server });
-                        actors.service.watch_link(client, context);
-                    });
-                }
-            }
-            FaultKind::ServerCrash { server, .. } => {
-                self.with(observer, |actors, context| actors.service.restart(server, context));
-            }
-            FaultKind::Failover => {
-                self.with(observer, |actors, context| {
-                    actors.service.recover(context);
-                    actors.retry_writes(context);
-                });
-            }
-            FaultKind::Split { client, .. } => {
-                self.with(observer, |actors, context| {
-                    actors.service.heal_split_brain(client, context)
-                });
-            }
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. } => {}
-        }
+        self.with(observer, |actors, context| actors.end_fault(kind, target, context));
     }
 
     pub(super) fn note_fault(&mut self) {
@@ -184,7 +196,7 @@ impl World {
         self.faults.last > Some(self.now)
             || self.service.timeout().is_some()
             || self.event_queue.iter().any(|(at, what)| match what {
-                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(_) => true,
+                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(..) => true,
                 Scheduled::Arrives(envelope) => self.is_late_write(&envelope.message, at),
                 Scheduled::LeaseCheck(..)
                 | Scheduled::LockDelayCheck

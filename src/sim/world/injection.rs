@@ -9,10 +9,52 @@ use super::World;
 use crate::sim::choice::{ClockSetting, Workload};
 use crate::sim::event::Observer;
 use crate::sim::event_queue::Scheduled;
-use crate::sim::fault::{FaultKind, Route};
+use crate::sim::fault::{Fault, Route, Target};
+use crate::sim::fault_table::Timing;
 use crate::sim::message::{Envelope, Message};
-use crate::sim::node::{ClientId, Node, ServerId};
+use crate::sim::node::{ClientId, ClientSet, Node, ServerId};
 use crate::sim::time::{Duration, Time};
+
+/// A place in a run at which faults can begin and end.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum InjectionPoint {
+    /// Before the next event, which happens at this time.
+    Step(Time),
+    /// Between a client's decision to write and its write. Nothing can end there.
+    Write {
+        /// The client that writes.
+        client: ClientId,
+        /// A link can name this place only before a client's first write. Later, only a delay can
+        /// begin here, by its time.
+        is_first: bool,
+    },
+}
+
+/// Whom the events of one instant may concern.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Activity {
+    clients: ClientSet,
+    service: bool,
+    storage: bool,
+}
+
+impl Activity {
+    /// Stands for the time before the first step, when no start has been tried yet.
+    pub const ALL: Activity = Activity { clients: ClientSet::ALL, service: true, storage: true };
+}
+
+/// What comes of a fault that begins at a place.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Onset {
+    /// It makes a run of its own.
+    Distinct,
+    /// It cannot begin there.
+    Impossible,
+    /// It would have the same effect if it began at the place before.
+    SameAsPrevious,
+    /// It would have the same effect if it began at the next place.
+    SameAsNext,
+}
 
 /// Only a model checker needs this, to tell worlds apart. Two worlds are the same if they go on in
 /// the same way, however they came about. The setup is left out, because it does not change during
@@ -56,23 +98,13 @@ impl World {
             || self.faults.are_to_come()
             || self.event_queue.has_next(|what| match *what {
                 Scheduled::FaultBegins(_)
-                | Scheduled::FaultEnds(_)
+                | Scheduled::FaultEnds(..)
                 | Scheduled::PeriodBegins(_) => true,
                 Scheduled::LockDelayCheck => is(Node::Server(ServerId::FIRST)),
                 Scheduled::Arrives(envelope) => is(envelope.from) || is(envelope.to),
                 Scheduled::LeaseCheck(server, _) => is(Node::Server(server)),
                 Scheduled::ClientTimer(client, _) => is(Node::Client(client)),
             })
-    }
-
-    /// The clients that take part.
-    pub fn clients(&self) -> impl Iterator<Item = ClientId> + use<> {
-        self.setup.clients()
-    }
-
-    /// Whether a clock that is set shows the new time at once.
-    pub(crate) fn steps_clocks(&self) -> bool {
-        self.setup.params().clock == ClockSetting::Step
     }
 
     /// The clients that have decided to write and have not done so, each with the number of that
@@ -94,77 +126,129 @@ impl World {
         self.clients.get(client.index()).is_some_and(|client| client.is_over())
     }
 
-    /// Whether the pauses of a client have kept it from something.
-    pub(crate) fn has_held_back(&self, client: ClientId) -> bool {
-        self.clients.get(client.index()).is_some_and(|client| client.is_held_back())
+    /// Whom the events of the next instant may concern.
+    pub fn activity(&self) -> Activity {
+        let is_concerned = |id: &ClientId| self.may_concern(|node| node == Node::Client(*id));
+        Activity {
+            clients: self.setup.clients().filter(is_concerned).collect(),
+            service: self.may_concern(is_server),
+            storage: self.may_concern(|node| node == Node::Storage),
+        }
     }
 
-    /// Lets a fault begin at `at`, between now and the next thing that happens. In its microsecond,
-    /// the fault comes before everything else.
+    /// What comes of a fault that begins here. `since` is the [activity](World::activity) at the
+    /// step before.
+    pub fn onset(&self, fault: &Fault, here: InjectionPoint, since: Activity) -> Onset {
+        let timing = fault.kind.rules().timing;
+        match here {
+            _ if self.is_closing() => Onset::Impossible,
+            InjectionPoint::Write { client, is_first } => {
+                let stops_writer = matches!(timing, Timing::Freeze | Timing::Death)
+                    && fault.target == Target::Client(client);
+                let strikes = stops_writer && is_first || fault.target.writer() == Some(client);
+                if strikes { Onset::Distinct } else { Onset::Impossible }
+            }
+            InjectionPoint::Step(_) => match self.onset_before_step(fault, timing, since) {
+                Onset::SameAsPrevious | Onset::SameAsNext if self.repeats() => Onset::Distinct,
+                onset => onset,
+            },
+        }
+    }
+
+    /// If the workload repeats, the time of a fault also decides when the run ends.
+    fn repeats(&self) -> bool {
+        self.setup.params().workload != Workload::Update
+    }
+
+    fn onset_before_step(&self, fault: &Fault, timing: Timing, since: Activity) -> Onset {
+        let later_unless = |matters| if matters { Onset::Distinct } else { Onset::SameAsNext };
+        let earlier_unless =
+            |matters| if matters { Onset::Distinct } else { Onset::SameAsPrevious };
+        let concerns = |one: Node| self.may_concern(|node| node == one);
+        match (timing, fault.target) {
+            (Timing::Any, _) => Onset::Distinct,
+            (_, Target::Client(id)) if self.is_done(id) => Onset::Impossible,
+            // The server notices a crash or a cut by itself, so the exact time matters.
+            (Timing::Death, _) | (_, Target::Connection(..))
+                if !self.setup.params().has_lease() =>
+            {
+                Onset::Distinct
+            }
+            (Timing::Freeze, Target::Client(id)) => {
+                later_unless(concerns(Node::Client(id)) || self.is_working(id))
+            }
+            (Timing::Death, Target::Client(id)) => earlier_unless(since.clients.contains(id)),
+            (Timing::Traffic, Target::Connection(id, _)) => match fault.extent.length() {
+                Some(_) => later_unless(self.may_concern(is_server) || concerns(Node::Client(id))),
+                None => earlier_unless(since.service || since.clients.contains(id)),
+            },
+            (Timing::Traffic, Target::Message(id, route)) => match route {
+                Route::ToStorage => Onset::Impossible,
+                Route::FromStorage => later_unless(concerns(Node::Storage)),
+                Route::ToService(_) => later_unless(concerns(Node::Client(id))),
+                Route::FromService(_) => later_unless(self.may_concern(is_server)),
+            },
+            // A write that arrives may be late because of the jump.
+            (Timing::Clock, Target::Server(_))
+                if self.setup.params().clock == ClockSetting::Step =>
+            {
+                earlier_unless(since.service || since.storage)
+            }
+            (Timing::Freeze | Timing::Death | Timing::Traffic | Timing::Clock, _) => {
+                Onset::Distinct
+            }
+        }
+    }
+
+    /// Whether a fault that goes on has kept anything from happening, so that its end matters.
+    pub fn has_felt(&self, fault: &Fault) -> bool {
+        match (fault.kind.rules().timing, fault.target) {
+            (Timing::Freeze, Target::Client(id)) => {
+                self.repeats() || self.clients[id.index()].is_held_back()
+            }
+            _ => true,
+        }
+    }
+
+    /// Lets a fault begin at `at`, whatever its own start says. That time has to lie between now
+    /// and the next thing that happens. In its microsecond, the fault comes before everything else.
     ///
     /// The length of the fault stays open until [`World::settle`] sets it. Until then, the run goes
-    /// on as if the fault lasted for as long as `kind` says.
-    pub fn inject(&mut self, at: Time, kind: FaultKind, observer: &mut dyn Observer) {
+    /// on as if the fault lasted for as long as its extent says.
+    pub fn inject(&mut self, at: Time, fault: Fault, observer: &mut dyn Observer) {
         self.now = at;
         self.faults.extend_horizon(at);
-        self.inject_now(kind, observer);
+        self.inject_now(fault, observer);
     }
 
     /// When a fault that was [injected](World::inject) at `begun` will end, as things stand now.
     /// There is no such time if it does not end, nor for the delay of a write that is not on its
     /// way, or of another message.
-    pub fn end_of(&self, begun: Time, kind: FaultKind) -> Option<Time> {
-        match kind {
-            FaultKind::Pause { length, .. }
-            | FaultKind::Outage { length }
-            | FaultKind::Partition { length: Some(length), .. }
-            | FaultKind::Hang { length: Some(length), .. }
-            | FaultKind::Split { length: Some(length), .. } => Some(begun + length),
-            FaultKind::ServerCrash { down, .. } => down.map(|down| begun + down),
-            FaultKind::Delay { client, route: Route::ToStorage, by: Some(_) } => {
-                self.event_queue.time_of(|what| is_write(client, what))
-            }
-            FaultKind::Delay { .. }
-            | FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Partition { length: None, .. }
-            | FaultKind::Hang { length: None, .. }
-            | FaultKind::Split { length: None, .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::Failover => None,
+    pub fn end_of(&self, begun: Time, fault: &Fault) -> Option<Time> {
+        let length = fault.extent.length()?;
+        if let Target::Message(..) = fault.target {
+            let writer = fault.target.writer()?;
+            return self.event_queue.time_of(|what| is_write(writer, what));
         }
+        Some(begun + length)
     }
 
     /// Settles that a fault which was injected at `begun` ends at `to`, no later than it would have
     /// done otherwise, and not before the next thing happens. Returns how long it lasts.
-    pub fn settle(&mut self, begun: Time, kind: FaultKind, to: Time) -> Duration {
-        let end = self.end_of(begun, kind).unwrap_or(to);
-        match kind {
-            FaultKind::Delay { client, route: Route::ToStorage, by: Some(_) } => {
-                self.event_queue.move_to(end, to, |what| is_write(client, what));
-            }
-            FaultKind::Pause { .. }
-            | FaultKind::Outage { .. }
-            | FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Partition { .. }
-            | FaultKind::Jump { .. }
-            | FaultKind::SetClock { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Failover
-            | FaultKind::Hang { .. }
-            | FaultKind::Split { .. } => {
-                self.event_queue.move_to(end, to, |what| *what == Scheduled::FaultEnds(kind));
-            }
-        }
-        let length = kind.length().saturating_sub(end.since(to));
+    pub fn settle(&mut self, begun: Time, fault: &Fault, to: Time) -> Duration {
+        let end = self.end_of(begun, fault).unwrap_or(to);
+        self.event_queue.move_to(end, to, |what| match fault.target.writer() {
+            Some(writer) => is_write(writer, what),
+            None => *what == Scheduled::FaultEnds(fault.kind, fault.target),
+        });
+        let length = fault.length().saturating_sub(end.since(to));
         self.faults.extend_horizon(begun + length);
         length
     }
+}
+
+fn is_server(node: Node) -> bool {
+    matches!(node, Node::Server(_))
 }
 
 /// Whether this is the arrival of a client's write.
@@ -175,7 +259,7 @@ fn is_write(client: ClientId, what: &Scheduled) -> bool {
         }
         Scheduled::Arrives(_)
         | Scheduled::FaultBegins(_)
-        | Scheduled::FaultEnds(_)
+        | Scheduled::FaultEnds(..)
         | Scheduled::LeaseCheck(..)
         | Scheduled::LockDelayCheck
         | Scheduled::PeriodBegins(_)

@@ -45,7 +45,7 @@ impl World {
                 .into_iter()
                 .any(|end| matches!(end, Node::Client(it) if polls(it))),
             Scheduled::FaultBegins(_)
-            | Scheduled::FaultEnds(_)
+            | Scheduled::FaultEnds(..)
             | Scheduled::LeaseCheck(..)
             | Scheduled::LockDelayCheck
             | Scheduled::PeriodBegins(_) => true,

@@ -5,7 +5,7 @@ use crate::sim::{ServiceKind, Workload};
 
 choices! {
     /// What happens if two clients work at once.
-    Harm {
+    Stake {
         /// Data or payments go wrong.
         Data = "data",
         /// Harmless work is repeated.
@@ -49,12 +49,12 @@ choices! {
     }
 }
 
-impl Harm {
+impl Stake {
     /// What happens, at the end of a sentence.
     pub fn says(self) -> &'static str {
         match self {
-            Harm::Data => "data or payments go wrong",
-            Harm::Time => "harmless work is repeated",
+            Stake::Data => "data or payments go wrong",
+            Stake::Time => "harmless work is repeated",
         }
     }
 }
@@ -125,7 +125,7 @@ impl Target {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct System {
     /// What happens if two clients work at once.
-    pub harm: Harm,
+    pub harm: Stake,
     /// What runs already.
     pub have: Have,
     /// Where the data is.
@@ -134,6 +134,6 @@ pub struct System {
 
 impl Default for System {
     fn default() -> System {
-        System { harm: Harm::Data, have: Have::Etcd, target: Target::Sql }
+        System { harm: Stake::Data, have: Have::Etcd, target: Target::Sql }
     }
 }

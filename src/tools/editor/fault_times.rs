@@ -2,9 +2,9 @@
 
 use std::ops::RangeInclusive;
 
-use super::sentence::all_possible;
 use crate::sim::{
-    Duration, Event, Fault, FaultKind, FaultList, Observer, Params, Setup, Time, World,
+    Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Params, Setup, Time,
+    World, limits,
 };
 
 /// A run and its faults.
@@ -14,7 +14,7 @@ pub struct FaultTimes {
     /// The faults, and when each of them begins, if it does.
     faults: Vec<(Fault, Option<Time>)>,
     /// The faults that a reader can choose from.
-    pub(super) offered: Vec<FaultKind>,
+    pub(super) offered: Vec<Fault>,
     /// How many faults the run may have.
     most: usize,
 }
@@ -26,14 +26,14 @@ impl FaultTimes {
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
         let mut world = World::new(setup);
         while world.step(&mut look) {}
-        let faults = faults.into_iter().zip(look.begins).collect();
+        let faults = faults.iter().copied().zip(look.begins).collect();
         FaultTimes { setup, faults, offered: all_possible(&setup), most: FaultList::MOST }
     }
 
     /// The same, but a reader can add only some kinds of faults, up to a number.
     #[must_use]
-    pub fn limited(mut self, most: usize, allows: impl Fn(&FaultKind) -> bool) -> FaultTimes {
-        self.offered.retain(allows);
+    pub fn limited(mut self, most: usize, allows: impl Fn(FaultKind) -> bool) -> FaultTimes {
+        self.offered.retain(|fault| allows(fault.kind));
         FaultTimes { most, ..self }
     }
 
@@ -55,28 +55,50 @@ impl FaultTimes {
     /// The custom run with one more fault. `None`: the fault is not possible, or there is no room
     /// for it.
     pub fn with(&self, fault: Fault) -> Option<Params> {
-        let mut params = self.setup.as_custom();
+        let params = self.setup.as_custom();
         let fits =
-            self.faults.len() < self.most && fault.is_in_range() && params.has_place_for(&fault);
-        (fits && params.faults.push(fault)).then_some(params)
+            self.faults.len() < self.most && limits::allow(&fault) && params.has_place_for(&fault);
+        Some(Params { faults: params.faults.with(fault).filter(|_| fits)?, ..params })
     }
 
     /// The custom run without one of the faults.
     pub fn without(&self, place: usize) -> Params {
         let mut params = self.setup.as_custom();
-        let others = params.faults.iter().enumerate().filter(|(index, _)| *index != place);
-        params.faults = others.map(|(_, fault)| fault).collect();
+        params.faults = params.faults.filter_map(|index, fault| (index != place).then_some(fault));
         params
     }
 
     /// The custom run with one of the faults replaced.
     pub fn replaced(&self, place: usize, by: Fault) -> Params {
         let mut params = self.setup.as_custom();
-        let others = params.faults.iter().enumerate();
-        let faults = others.map(|(index, fault)| if index == place { &by } else { fault });
-        params.faults = faults.collect();
+        params.faults =
+            params.faults.filter_map(|index, fault| Some(if index == place { by } else { fault }));
         params
     }
+}
+
+/// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
+/// effect.
+fn all_possible(setup: &Setup) -> Vec<Fault> {
+    let (second, params) = (Duration::from_secs(1), setup.params());
+    let mut faults = Vec::new();
+    for &kind in FaultKind::ALL {
+        for target in setup.targets(kind) {
+            faults.extend(kind.rules().extents.iter().map(|&extent| {
+                let amount = match extent {
+                    Extent::By(_) => params.finite_lease() + second,
+                    _ => params.pause.max(second),
+                };
+                Fault::new(kind, target, extent.with_amount(amount))
+            }));
+        }
+    }
+    // Clients come first. A press on a server's lane adds its first fault, which needs no length.
+    faults.sort_by_key(|fault| {
+        let victim = fault.target.victim();
+        (matches!(victim, Node::Server(_)), victim, fault.extent != Extent::Instant)
+    });
+    faults
 }
 
 /// Notes when each fault of a run begins.

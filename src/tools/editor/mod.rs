@@ -4,7 +4,6 @@
 //! lengths within their limits.
 
 mod fault_times;
-mod kinds;
 mod sentence;
 
 pub use fault_times::{FaultTimes, nearest, slide};

@@ -1,10 +1,9 @@
 //! A fault as a sentence with words that can be changed.
 
 use super::fault_times::FaultTimes;
-use super::kinds::{Whose, kinds};
+use crate::show::words::fault_choice;
 use crate::sim::{
-    Anchor, ClientId, Direction, Duration, Fault, FaultKind, Node, Params, Route, ServerId, Setup,
-    Start, Time,
+    Anchor, ClientId, Duration, Extent, Fault, Node, Params, Setup, Start, Target, Time,
 };
 
 /// How long a new fault lasts.
@@ -21,17 +20,14 @@ pub struct Sentence {
     pub at: Option<Time>,
     /// The point of a job at which it begins, if it begins right there.
     pub anchor: Option<Anchor>,
-    /// How long it lasts or how far it goes, if that can be changed.
-    pub length: Option<Duration>,
-    /// The word before the length, "for" or "by". If there is no length, "for good" or nothing.
-    pub joint: &'static str,
+    /// How long it lasts, or how far it goes.
+    pub extent: Extent,
 }
 
 impl Sentence {
     /// When it ends. `None`: it never begins, or it does not last for a set time.
     pub fn end(&self) -> Option<Time> {
-        let length = self.length.filter(|_| self.joint == "for")?;
-        Some(self.at? + length)
+        Some(self.at? + self.extent.length()?)
     }
 }
 
@@ -52,7 +48,7 @@ pub enum Word {
 
 /// All to whom something can happen: the clients, and each lock server.
 pub fn victims(times: &FaultTimes) -> Vec<Node> {
-    let mut victims: Vec<Node> = times.offered.iter().map(victim).collect();
+    let mut victims: Vec<Node> = times.offered.iter().map(|fault| fault.target.victim()).collect();
     victims.dedup();
     victims
 }
@@ -75,7 +71,7 @@ pub fn beginnings(times: &FaultTimes, place: usize) -> Vec<(Option<Anchor>, Stri
 
 /// Whose job a fault can be tied to.
 fn anchored_to(fault: &Fault) -> ClientId {
-    match (fault.start, victim(&fault.kind)) {
+    match (fault.start, fault.target.victim()) {
         (Start::After { client, .. }, _) | (Start::At(_), Node::Client(client)) => client,
         (Start::At(_), Node::Server(_) | Node::Storage) => ClientId::A,
     }
@@ -93,18 +89,18 @@ pub fn victim_name(who: Node, setup: &Setup) -> String {
 
 /// All faults that can happen to a client or a server, in words that follow its name.
 pub fn what_happens(who: Node, times: &FaultTimes) -> Vec<String> {
-    offered(who, times).iter().map(phrase).collect()
+    offered(who, times).iter().map(fault_choice).collect()
 }
 
 /// The sentence for one of the faults of a run, by its place in the list.
 pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
     let &(fault, begins) = times.begun().nth(place)?;
-    let who = victim(&fault.kind);
+    let who = fault.target.victim();
     let planned = match fault.start {
         Start::At(at) => Some(at),
         Start::After { .. } => None,
     };
-    let is_same = |other: &FaultKind| phrase(other) == phrase(&fault.kind);
+    let is_same = |other: &Fault| is_same_choice(other, &fault);
     Some(Sentence {
         who,
         what: offered(who, times).iter().position(is_same).unwrap_or_default(),
@@ -113,26 +109,7 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
             Start::After { anchor, offset, .. } => offset.is_zero().then_some(anchor),
             Start::At(_) => None,
         },
-        length: length(&fault.kind),
-        joint: match fault.kind {
-            FaultKind::Jump { .. } | FaultKind::SetClock { .. } => "by",
-            FaultKind::Partition { length: None, .. }
-            | FaultKind::ServerCrash { down: None, .. }
-            | FaultKind::Hang { length: None, .. }
-            | FaultKind::Split { length: None, .. } => "for good",
-            FaultKind::Crash { .. }
-            | FaultKind::Stop { .. }
-            | FaultKind::Revoke { .. }
-            | FaultKind::Delay { by: None, .. }
-            | FaultKind::Failover => "",
-            FaultKind::Pause { .. }
-            | FaultKind::Outage { .. }
-            | FaultKind::Delay { .. }
-            | FaultKind::Partition { .. }
-            | FaultKind::ServerCrash { .. }
-            | FaultKind::Hang { .. }
-            | FaultKind::Split { .. } => "for",
-        },
+        extent: fault.extent,
     })
 }
 
@@ -144,17 +121,18 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
         return *setup.params();
     };
     let free = Start::At(now.at.unwrap_or(Time::ZERO));
+    let as_long = |new: &Fault| now.extent.amount().map_or(*new, |it| new.with_amount(it));
     let fault = match word {
         Word::Who(who) => {
             let kinds = offered(who, times);
-            let same = kinds.iter().find(|other| phrase(other) == phrase(&fault.kind));
+            let same = kinds.iter().find(|other| is_same_choice(other, &fault));
             match same.or(kinds.first()) {
-                Some(&kind) => Fault { start: free, kind: lasting(kind, now.length) },
+                Some(new) => as_long(new).starting(free),
                 None => fault,
             }
         }
         Word::What(what) => match offered(now.who, times).get(what) {
-            Some(&kind) => Fault { kind: lasting(kind, now.length), ..fault },
+            Some(new) => as_long(new).starting(fault.start),
             None => fault,
         },
         Word::At(at) => Fault { start: Start::At(at), ..fault },
@@ -163,7 +141,7 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
             let (client, offset) = (anchored_to(&fault), Duration::ZERO);
             Fault { start: Start::After { client, anchor, offset }, ..fault }
         }
-        Word::Length(length) => Fault { kind: lasting(fault.kind, Some(length)), ..fault },
+        Word::Length(length) => fault.with_amount(length),
     };
     times.replaced(place, fault)
 }
@@ -171,9 +149,8 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
 /// The fault to add when a reader presses somebody's row in the picture, and the words for it.
 pub fn pressed(times: &FaultTimes, who: Node, at: Time) -> Option<(Fault, String)> {
     let setup = times.setup();
-    let kind = lasting(*offered(who, times).first()?, Some(ADDED));
-    let fault = Fault { start: Start::At(at), kind };
-    let says = format!("{} {} at", victim_name(who, setup), phrase(&kind));
+    let fault = offered(who, times).first()?.with_amount(ADDED).starting(Start::At(at));
+    let says = format!("{} {} at", victim_name(who, setup), fault_choice(&fault));
     times.with(fault).map(|_| (fault, says))
 }
 
@@ -183,8 +160,9 @@ pub fn next_fault(times: &FaultTimes) -> Fault {
     let pause = |client, millis, length| {
         let start = Start::At(Time::ZERO + Duration::from_millis(millis));
         let first = offered(Node::Client(client), times).first().or(times.offered.first()).copied();
-        let kind = first.unwrap_or(FaultKind::Pause { client, length });
-        Fault { start, kind: kind.lasting(length) }
+        let fault = first.unwrap_or(Fault::pause(client, length));
+        (if fault.has_variable_length() { fault.with_amount(length) } else { fault })
+            .starting(start)
     };
     if times.faults().next().is_none() {
         return pause(ClientId::A, 300, Duration::from_secs(8));
@@ -194,119 +172,16 @@ pub fn next_fault(times: &FaultTimes) -> Fault {
     free.into_iter().find(is_new).unwrap_or(pause(ClientId::B, 6_000, ADDED))
 }
 
-fn victim(kind: &FaultKind) -> Node {
-    if let FaultKind::Jump { server, .. } | FaultKind::ServerCrash { server, .. } = *kind {
-        return Node::Server(server);
-    }
-    kind.client().map_or(Node::Server(ServerId::FIRST), Node::Client)
+fn offered(who: Node, times: &FaultTimes) -> Vec<Fault> {
+    times.offered.iter().copied().filter(|fault| fault.target.victim() == who).collect()
 }
 
-fn offered(who: Node, times: &FaultTimes) -> Vec<FaultKind> {
-    times.offered.iter().copied().filter(|kind| victim(kind) == who).collect()
-}
-
-/// All faults that can happen in a run, grouped by their victim.
-pub(super) fn all_possible(setup: &Setup) -> Vec<FaultKind> {
-    let servers = ServerId::first(setup.servers()).map(Node::Server);
-    setup.clients().map(Node::Client).chain(servers).flat_map(|who| possible(who, setup)).collect()
-}
-
-/// All faults that can happen to a client or a server in a run.
-fn possible(who: Node, setup: &Setup) -> Vec<FaultKind> {
-    let all = match who {
-        Node::Client(client) => {
-            let delays = delays(client, setup);
-            kinds(setup, Whose::Client(client)).into_iter().chain(delays).collect()
-        }
-        Node::Server(_) => kinds(setup, Whose::Service),
-        Node::Storage => Vec::new(),
+/// Whether two faults are the same entry of the list, though maybe in the lists of two victims.
+fn is_same_choice(one: &Fault, other: &Fault) -> bool {
+    let is_same_way = match (one.target, other.target) {
+        (Target::Connection(_, one), Target::Connection(_, other)) => one == other,
+        (Target::Message(_, one), Target::Message(_, other)) => one == other,
+        _ => true,
     };
-    let is_possible = |kind: &FaultKind| {
-        let fault = Fault { start: Start::At(Time::ZERO), kind: *kind };
-        victim(kind) == who && setup.params().has_place_for(&fault)
-    };
-    all.into_iter().filter(is_possible).collect()
-}
-
-/// The late and lost messages of a client. Only the late write is missing: [`kinds`] has it
-/// already.
-fn delays(client: ClientId, setup: &Setup) -> Vec<FaultKind> {
-    let several = ServerId::first(setup.servers()).filter(|_| setup.servers() > 1).map(Some);
-    let ends = [None].into_iter().chain(several);
-    let ways = ends.flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
-    let late =
-        ways.chain([Route::FromStorage]).flat_map(|route| [(route, Some(ADDED)), (route, None)]);
-    let all = [(Route::ToStorage, None)].into_iter().chain(late);
-    all.map(|(route, by)| FaultKind::Delay { client, route, by }).collect()
-}
-
-/// What happens, in words that follow the name of the one to whom it happens.
-fn phrase(kind: &FaultKind) -> String {
-    match kind {
-        FaultKind::Pause { .. } => "freezes".into(),
-        FaultKind::Crash { .. } => "crashes".into(),
-        FaultKind::Hang { length: Some(_), .. } => "hangs in its work".into(),
-        FaultKind::Hang { length: None, .. } => "hangs, and never recovers".into(),
-        FaultKind::Stop { .. } => "is shut down".into(),
-        FaultKind::Revoke { .. } => "has its lock taken away".into(),
-        FaultKind::Outage { .. } => "is down, with all servers".into(),
-        FaultKind::Delay { route, by: Some(_), .. } => format!("has {} held up", message(*route)),
-        FaultKind::Delay { route, by: None, .. } => format!("loses {} on the way", message(*route)),
-        FaultKind::Partition { server: None, .. } => "cannot reach the lock service".into(),
-        FaultKind::Partition { server: Some(server), .. } => {
-            format!("cannot reach server {}", server.number())
-        }
-        FaultKind::Jump { .. } | FaultKind::SetClock { to: Direction::Ahead, .. } => {
-            "sets its clock forward".into()
-        }
-        FaultKind::SetClock { to: Direction::Back, .. } => "sets its clock back".into(),
-        FaultKind::ServerCrash { .. } => "dies, and forgets its locks".into(),
-        FaultKind::Failover => "fails, and another server takes over".into(),
-        FaultKind::Split { .. } => "misses a failover, and stays with the old server".into(),
-    }
-}
-
-/// A message in words that follow "A loses", such as "its data".
-fn message(route: Route) -> String {
-    let end = |server: Option<ServerId>| match server {
-        Some(server) => format!("server {}", server.number()),
-        None => "the lock service".into(),
-    };
-    match route {
-        Route::ToStorage => "its data".into(),
-        Route::FromStorage => "an answer of the storage".into(),
-        Route::ToService(server) => format!("a message to {}", end(server)),
-        Route::FromService(server) => format!("an answer of {}", end(server)),
-    }
-}
-
-fn length(kind: &FaultKind) -> Option<Duration> {
-    match *kind {
-        FaultKind::Pause { length, .. } | FaultKind::Outage { length } => Some(length),
-        FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => Some(by),
-        FaultKind::Delay { by: length, .. }
-        | FaultKind::Partition { length, .. }
-        | FaultKind::ServerCrash { down: length, .. }
-        | FaultKind::Hang { length, .. }
-        | FaultKind::Split { length, .. } => length,
-        FaultKind::Crash { .. }
-        | FaultKind::Stop { .. }
-        | FaultKind::Revoke { .. }
-        | FaultKind::Failover => None,
-    }
-}
-
-/// The same fault with another length, if it can have one.
-fn lasting(kind: FaultKind, length: Option<Duration>) -> FaultKind {
-    match (kind, length) {
-        (FaultKind::Jump { server, .. }, Some(by)) => FaultKind::Jump { server, by },
-        (FaultKind::SetClock { client, to, .. }, Some(by)) => {
-            FaultKind::SetClock { client, to, by }
-        }
-        (FaultKind::ServerCrash { server, .. }, Some(_)) => {
-            FaultKind::ServerCrash { server, down: length }
-        }
-        (kind, Some(length)) => kind.lasting(length),
-        (kind, None) => kind,
-    }
+    one.kind == other.kind && one.extent.is_like(other.extent) && is_same_way
 }

@@ -68,13 +68,14 @@ fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
             let next = real.time(('B', Action::Acquires));
             let is_kept = real.time(('A', Action::Quits)).is_none()
                 && (next.is_none() || real.time(('A', Action::Writes)).is_some());
+            let length = fault.length();
             let holds = match fault.kind {
-                FaultKind::Crash { .. } | FaultKind::Stop { .. } | FaultKind::Partition { .. } => {
+                FaultKind::Crash | FaultKind::Stop | FaultKind::Partition => {
                     let wait = at(next.unwrap_or(case.seconds * 1_000)).since(start);
                     covers(limits.takeover, wait.saturating_sub(tolerance(setup.params().workload)))
                 }
-                FaultKind::Pause { length, .. } => is_kept || !covers(limits.freeze, length),
-                FaultKind::Outage { length } => is_kept || !covers(limits.outage, length),
+                FaultKind::Pause => is_kept || !covers(limits.freeze, length),
+                FaultKind::Outage => is_kept || !covers(limits.outage, length),
                 // The limits say nothing about other faults.
                 _ => true,
             };

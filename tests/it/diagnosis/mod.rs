@@ -1,7 +1,9 @@
 //! Tests of `src/diagnosis.rs`.
 
-use lock_simulator::diagnosis::{Harm, diagnose, suspects, without};
-use lock_simulator::sim::{EventKind, Outcome, OutcomeClass, ServiceKind, Trace, Workload};
+use lock_simulator::diagnosis::{diagnose, suspects, without};
+use lock_simulator::sim::{
+    EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, Workload,
+};
 
 use crate::support::{any_setups, link, linked, sample};
 
@@ -34,12 +36,13 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
 fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
     for setup in sample(any_setups()).take(3_000) {
         let (diagnosis, link) = (diagnose(&Trace::of(setup)), link(&setup));
-        let stays = |harm: Harm, causes: &[_]| harm.is_in(&Outcome::of(without(&setup, causes)));
+        let stays =
+            |harm: Property, causes: &[_]| harm.is_in(&Outcome::of(without(&setup, causes)));
         for finding in &diagnosis.findings {
             assert!(!stays(finding.harm, &finding.causes), "{link}");
             assert!(!stays(finding.harm, &diagnosis.causes()), "{link}");
             assert!(
-                matches!(finding.harm, Harm::NoProgress | Harm::MissedJob)
+                matches!(finding.harm, Property::Stuck | Property::MissedJob)
                     || !finding.victims.is_empty(),
                 "{link}"
             );

@@ -1,12 +1,12 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
 use lock_simulator::explore::limits::{Limit, Loss, NoLimit, Report};
-use lock_simulator::explore::search::{Bounds, Search, Violation};
+use lock_simulator::explore::search::{Bounds, Search};
 use lock_simulator::link::Query;
 use lock_simulator::link::library::refusal;
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, FaultList, OutcomeClass, Params,
-    ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload, World,
+    Property, ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload, World,
 };
 use proptest::prelude::any;
 
@@ -63,7 +63,7 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
 }
 
 /// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
-fn with_fault(setup: &Setup, kind: FaultKind, runs: usize) -> impl Iterator<Item = (Time, Trace)> {
+fn with_fault(setup: &Setup, fault: Fault, runs: usize) -> impl Iterator<Item = (Time, Trace)> {
     let lock = Params { clients: 2, ..setup.as_custom() };
     let message = lock.latency + lock.jitter;
     let term = if lock.workload == Workload::Leader { lock.finite_lease() } else { Duration::ZERO };
@@ -73,7 +73,7 @@ fn with_fault(setup: &Setup, kind: FaultKind, runs: usize) -> impl Iterator<Item
             let at = Time::from_micros(into + 1) + millis(offset);
             let starts =
                 Starts::default().with(A, millis(offset)).with(B, millis(offset + 1) + lock.jitter);
-            let faults = [Fault { start: Start::At(at), kind }].iter().collect();
+            let faults = [fault.starting(Start::At(at))].into();
             (at, run(Params { seed, starts, faults, ..lock }))
         },
     )
@@ -89,13 +89,13 @@ pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
 }
 
 fn assert_survives_freeze(setup: &Setup, length: Duration, runs: usize) {
-    for (_, trace) in with_fault(setup, FaultKind::Pause { client: A, length }, runs) {
+    for (_, trace) in with_fault(setup, Fault::pause(A, length), runs) {
         assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
     }
 }
 
 fn assert_survives_outage(setup: &Setup, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(setup, FaultKind::Outage { length }, runs) {
+    for (at, mut trace) in with_fault(setup, Fault::outage(length), runs) {
         let own = |is: fn(EventKind) -> bool| {
             trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
         };
@@ -107,7 +107,7 @@ fn assert_survives_outage(setup: &Setup, length: Duration, runs: usize) {
 }
 
 fn assert_takes_over(setup: &Setup, longest: Duration, runs: usize) {
-    for (at, trace) in with_fault(setup, FaultKind::Crash { client: A }, runs) {
+    for (at, trace) in with_fault(setup, Fault::crash(A), runs) {
         assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
     }
 }
@@ -178,9 +178,8 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
                 Params { clients: 2, starts, faults: FaultList::default(), ..*setup.params() };
             let mut world = World::new(run(lock).setup);
             while let Some(at) = world.next_at() {
-                let freeze =
-                    Fault { start: Start::At(at), kind: FaultKind::Pause { client: A, length } };
-                let mut trace = run(Params { faults: [freeze].iter().collect(), ..lock });
+                let freeze = Fault::pause(A, length).starting(Start::At(at));
+                let mut trace = run(Params { faults: [freeze].into(), ..lock });
                 // A waiter that is turned away has no lock to lose.
                 let is_refusal =
                     |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
@@ -236,8 +235,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
         let witness = own.freeze.witness;
         if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
             assert!(!costs_the_lock(&run(witness)), "{link}");
-            let faults =
-                [Fault { kind: fault.kind.lasting(length + millis(1)), ..*fault }].iter().collect();
+            let faults = [fault.with_amount(length + millis(1))].into();
             let has_margin = !setup.params().jitter.is_zero();
             assert!(has_margin || costs_the_lock(&run(Params { faults, ..witness })), "{link}");
         }
@@ -247,7 +245,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
-        let bounds = Bounds::usual(Violation::worst(setup.params().workload));
+        let bounds = Bounds::usual(Property::worst(setup.params().workload));
         assert_eq!(Search::new(&setup, bounds).finish().query(), None);
     }
 }
@@ -263,7 +261,7 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
     for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
         if let Some(found) = Search::new(&setup, bounds).finish().counterexample {
-            let length = found.faults.iter().next().map(|fault| fault.kind.length());
+            let length = found.faults.iter().next().map(|fault| fault.length());
             assert!(
                 !Report::of(&setup).own.survives(length.unwrap_or_default()),
                 "{}",

@@ -1,9 +1,11 @@
 //! What searches find, and what they do not.
 
 use crate::support::{seconds, services_and_policies, with_tokens};
-use lock_simulator::explore::search::{Bounds, Findings, Kinds, Search, SearchProgress, Violation};
+use lock_simulator::explore::search::{Bounds, Findings, Kinds, Scope, Search, SearchProgress};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Outcome, Params, Policy, Renewal, ServiceKind, Setup};
+use lock_simulator::sim::{
+    Duration, Outcome, Params, Policy, Property, Renewal, ServiceKind, Setup,
+};
 
 fn bounds(text: &str) -> Bounds {
     Bounds::read(text).expect("the test's bounds are possible")
@@ -44,8 +46,8 @@ fn without_fencing_one_fault_is_enough_with_every_service() {
         let bounds = bounds(if params.has_lease() { "overwritten" } else { "lost-update" });
         let found = search(params, bounds);
         let run = found.counterexample.expect("there is such a run");
-        assert_eq!(run.faults.iter().count(), 1, "{service:?}");
-        assert!(bounds.violation.is_in(&replayed(run)), "{service:?}");
+        assert_eq!(run.faults.len(), 1, "{service:?}");
+        assert!(bounds.property.is_in(&replayed(run)), "{service:?}");
     }
 }
 
@@ -95,10 +97,10 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
                 continue;
             }
             let outcome = Outcome::of(setup);
-            for bad in Violation::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+            for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
                 let mut search = Search::new(
                     &setup,
-                    Bounds { violation: bad, max_faults: 1, kinds: kinds(kind) },
+                    Bounds { property: bad, max_faults: 1, kinds: kinds(kind) },
                 );
                 while search.advance(100)
                     && search.findings().counterexample.is_none()
@@ -129,7 +131,7 @@ fn with_fencing_an_update_can_be_lost_and_with_marked_reads_none() {
         let fenced = Params { service, storage: Policy::Fencing, ..Params::default() };
         let bounds = Bounds::default();
         let run = search(fenced, bounds).counterexample.expect("there is such a run");
-        assert_eq!(run.faults.iter().count(), 1, "{service:?}");
+        assert_eq!(run.faults.len(), 1, "{service:?}");
         assert!(replayed(run).lost_updates > 0, "{service:?}");
         let marked = Params { fence_reads: true, ..fenced };
         assert_eq!(search(marked, bounds).counterexample, None, "{service:?}");
@@ -155,7 +157,7 @@ fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
         let base = linked(&format!("service=redlock&scenario=custom&faults={cuts}"));
         let found = search(base, bounds("double:4:jump"));
         let run = found.counterexample.expect("there is such a run");
-        let added = run.faults.iter().count() - base.faults.iter().count();
+        let added = run.faults.len() - base.faults.len();
         assert_eq!(added, jumps, "{cuts}");
         assert!(!replayed(run).lease_overlap.is_zero(), "{cuts}");
     }
@@ -169,7 +171,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
     assert!(!replayed(run).lease_overlap.is_zero());
     let delayed = linked(&[cut, "&restart=delayed"].concat());
     assert_eq!(search(delayed, wanted).counterexample, None);
-    let told = wanted.in_words(&Setup::new(delayed).expect("it is possible"));
+    let told = Scope::new(&Setup::new(delayed).expect("it is possible"), wanted).in_words();
     assert!(told.contains("A server is down for 6 seconds."), "{told}");
 }
 
@@ -303,7 +305,7 @@ fn bounds_are_written_as_they_are_read() {
 }
 
 fn told(link: &str, text: &str) -> String {
-    bounds(text).in_words(&Setup::new(linked(link)).expect(link))
+    Scope::new(&Setup::new(linked(link)).expect(link), bounds(text)).in_words()
 }
 
 #[test]
@@ -360,7 +362,7 @@ fn bounds_say_what_is_left_to_chance_and_not_tried() {
         |seed| linked(&format!("scenario=normal&renew=off&latency=100&jitter=2000&seed={seed}"));
     assert_eq!(search(link(3), bounds("late:1:crash")).counterexample, None);
     let run = search(link(0), bounds("late:1:crash")).counterexample.expect("there is such a run");
-    assert_eq!(run.faults.iter().count(), 0);
+    assert_eq!(run.faults.len(), 0);
 }
 
 #[test]
@@ -402,7 +404,14 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
         let wanted = bounds("late:4:delay");
         let search = Search::new(&setup, wanted);
         assert_eq!(search.bounds().max_faults, most);
-        assert!(wanted.in_words(&setup).starts_with(words), "{}", wanted.in_words(&setup));
-        assert_eq!(search.bounds().in_words(&setup), wanted.in_words(&setup));
+        assert!(
+            Scope::new(&setup, wanted).in_words().starts_with(words),
+            "{}",
+            Scope::new(&setup, wanted).in_words()
+        );
+        assert_eq!(
+            Scope::new(&setup, search.bounds()).in_words(),
+            Scope::new(&setup, wanted).in_words()
+        );
     }
 }

@@ -2,12 +2,11 @@
 
 use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{A, any_setups, link, linked, sample, search_bases};
-use lock_simulator::explore::search::{
-    Bounds, Kinds, Scope, Search, SearchAnswer, Violation, base,
-};
+use lock_simulator::explore::search::{Bounds, Kinds, Scope, Search, SearchAnswer, base};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{
-    Anchor, Duration, EventKind, Fault, FaultKind, Outcome, Params, Setup, Start, Trace, World,
+    Anchor, Duration, EventKind, Fault, FaultKind, Outcome, Params, Property, Setup, Start, Trace,
+    World,
 };
 
 /// A run with few steps.
@@ -26,13 +25,13 @@ fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
     let link = Query::from(base).print();
     let setup = Setup::new(base).expect("the base is possible");
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
-    for bad in Violation::ALL.iter().copied() {
-        let bounds = Bounds { violation: bad, max_faults: most, kinds };
+    for bad in Property::SEARCHABLE.iter().copied() {
+        let bounds = Bounds { property: bad, max_faults: most, kinds };
         let found = Search::new(&setup, bounds).finish();
         let smallest = found.counterexample.map(|params| {
             let outcome = Outcome::of(Setup::new(params).expect("what is found can be run"));
             assert!(bad.is_in(&outcome), "{link} {}: it does not go wrong", bounds.print());
-            let added = params.faults.iter().count() - base.faults.iter().count();
+            let added = params.faults.len() - base.faults.len();
             (added, size(params, added).expect("what was added begins"))
         });
         let best = tried
@@ -114,7 +113,7 @@ fn a_search_counts_as_many_schedules_as_there_are() {
         let base = small(link);
         let setup = Setup::new(base).expect("the base is possible");
         let kinds = Kinds::read("crash.jump.restart.failover", '.').expect("these are kinds");
-        let bounds = Bounds { violation: Violation::Late, max_faults: 1, kinds };
+        let bounds = Bounds { property: Property::LateWrite, max_faults: 1, kinds };
         let is_write = |kind: &EventKind| {
             matches!(kind, EventKind::WriteAccepted { .. } | EventKind::WriteRejected { .. })
         };
@@ -129,12 +128,9 @@ fn a_search_counts_as_many_schedules_as_there_are() {
 /// How many steps a run takes with the longest freeze of A, or without one. The search has no say.
 fn most_steps(setup: &Setup) -> usize {
     let length = Scope::new(setup, Bounds::default()).longest();
-    let freeze = Fault {
-        start: Start::After { client: A, anchor: Anchor::Work, offset: Duration::ZERO },
-        kind: FaultKind::Pause { client: A, length },
-    };
-    let mut frozen = *setup.params();
-    frozen.faults.push(freeze);
+    let freeze = Fault::pause(A, length).starting(Start::on(A, Anchor::Work));
+    let frozen =
+        Params { faults: setup.faults().with(freeze).expect("there is room"), ..*setup.params() };
     let steps = |params| {
         let mut world = World::new(Setup::new(params).expect("A can freeze"));
         (0..).take_while(|_| world.step(&mut ())).count()
@@ -170,9 +166,9 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
     assert_eq!(retried.outcome.late_accepted, 1);
     for setup in sample(any_setups()).take(10_000).chain([retried.setup]) {
         let outcome = Outcome::of(base(&setup));
-        for &bad in Violation::ALL {
+        for &bad in Property::SEARCHABLE {
             let found =
-                Search::new(&setup, Bounds { violation: bad, max_faults: 0, kinds: Kinds::ALL })
+                Search::new(&setup, Bounds { property: bad, max_faults: 0, kinds: Kinds::ALL })
                     .finish();
             assert_eq!(
                 found.counterexample.is_some(),

@@ -3,11 +3,11 @@
 use std::cell::Cell;
 
 use crate::support::{custom_setups, setups};
-use lock_simulator::explore::search::{
-    Bounds, Kinds, Scope, Search, SearchedFault, Violation, base,
-};
+use lock_simulator::explore::search::{Bounds, Kinds, Scope, Search, base};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Direction, Fault, FaultKind, Outcome, Params, ServiceKind, Setup};
+use lock_simulator::sim::{
+    Direction, Fault, FaultKind, Outcome, Params, Property, ServiceKind, Setup,
+};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
@@ -16,17 +16,17 @@ fn any_setups() -> impl Strategy<Value = Setup> {
 }
 
 fn any_kinds() -> impl Strategy<Value = Kinds> {
-    let some = proptest::sample::subsequence(SearchedFault::ALL, 1..=SearchedFault::ALL.len());
+    let some = proptest::sample::subsequence(FaultKind::ALL, 1..=FaultKind::ALL.len());
     some.prop_map(|kinds| kinds.iter().fold(Kinds::NONE, |all, kind| all.with(*kind, true)))
 }
 
 prop_compose! {
     fn any_bounds()(
-        bad in proptest::sample::select(Violation::ALL),
+        bad in proptest::sample::select(Property::SEARCHABLE),
         most in 0..=3_u8,
         kinds in any_kinds(),
     ) -> Bounds {
-        Bounds { violation: bad, max_faults: most, kinds }
+        Bounds { property: bad, max_faults: most, kinds }
     }
 }
 
@@ -37,38 +37,17 @@ const STEPS: u64 = 45_000;
 fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), TestCaseError> {
     let scope = Scope::new(setup, bounds);
     let own = scope.base().params().faults;
-    let added = found.faults.iter().count() - own.iter().count();
+    let added = found.faults.len() - own.iter().count();
     prop_assert!(added <= usize::from(bounds.max_faults));
     prop_assert!(found.faults.iter().skip(added).eq(own.iter()), "those of the run stay");
-    for Fault { kind, .. } in found.faults.iter().take(added) {
-        let (wanted, is_possible) = match kind {
-            FaultKind::Pause { length, .. } => (SearchedFault::Pause, *length <= scope.longest()),
-            FaultKind::Crash { .. } => (SearchedFault::Crash, true),
-            FaultKind::Delay { by: Some(by), .. } => (SearchedFault::Delay, *by <= scope.longest()),
-            FaultKind::Delay { by: None, .. } => (SearchedFault::Lose, true),
-            FaultKind::Partition { length, .. } => {
-                (SearchedFault::Partition, length.is_none_or(|length| length <= scope.longest()))
-            }
-            FaultKind::Jump { by, .. } => (SearchedFault::Jump, scope.jumps().contains(by)),
-            FaultKind::ServerCrash { down, .. } => {
-                (SearchedFault::Restart, down.is_some_and(|down| scope.downs().contains(&down)))
-            }
-            FaultKind::Outage { length } => (SearchedFault::Outage, *length <= scope.longest()),
-            FaultKind::Hang { length, .. } => {
-                (SearchedFault::Hang, *length <= Some(scope.longest()))
-            }
-            FaultKind::Stop { .. } => (SearchedFault::Stop, true),
-            FaultKind::Revoke { .. } => (SearchedFault::Revoke, true),
-            FaultKind::Failover => (SearchedFault::Failover, true),
-            FaultKind::SetClock { to: Direction::Back, by, .. } => {
-                (SearchedFault::Back, scope.jumps().contains(by))
-            }
-            FaultKind::SetClock { to: Direction::Ahead, by, .. } => {
-                (SearchedFault::Jump, found.goes_by_client_clocks() && scope.jumps().contains(by))
-            }
-            FaultKind::Split { length, .. } => (SearchedFault::Split, length.is_none()),
-        };
-        prop_assert!(bounds.kinds.contains(wanted) && is_possible, "{kind:?}");
+    for fault in found.faults.iter().take(added) {
+        let is_tried = scope.faults().iter().any(|tried| {
+            let is_shorter = tried.has_variable_length()
+                && fault.extent.is_like(tried.extent)
+                && fault.length() <= scope.longest();
+            tried.is_like(fault) && (tried.extent == fault.extent || is_shorter)
+        });
+        prop_assert!(bounds.kinds.contains(fault.kind) && is_tried, "{fault:?}");
     }
     Ok(())
 }
@@ -93,7 +72,7 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
         let (query, notices) = Query::parse(&link);
         prop_assert!(notices.is_empty(), "{link}: {notices:?}");
         prop_assert!(
-            bounds.violation.is_in(&Outcome::of(query.setup())),
+            bounds.property.is_in(&Outcome::of(query.setup())),
             "{} {link}",
             bounds.print()
         );

@@ -3,9 +3,9 @@
 use crate::support::model;
 
 use crate::support::{search_bases, seconds, services_and_policies};
-use lock_simulator::explore::search::{Bounds, Kinds, Search, Violation};
+use lock_simulator::explore::search::{Bounds, Kinds, Search};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Scenario, ServiceKind, Setup};
+use lock_simulator::sim::{Duration, Params, Property, Scenario, ServiceKind, Setup};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 /// Asserts that both agree on whether some run goes wrong.
@@ -18,8 +18,12 @@ fn assert_agree(setup: Setup, bounds: Bounds) -> Checked {
 }
 
 /// What can go wrong in the workload of a setup.
-fn possible_in(setup: &Setup) -> Vec<Violation> {
-    Violation::ALL.iter().copied().filter(|it| it.applies_to(setup.params().workload)).collect()
+fn possible_in(setup: &Setup) -> Vec<Property> {
+    Property::SEARCHABLE
+        .iter()
+        .copied()
+        .filter(|it| it.applies_to(setup.params().workload))
+        .collect()
 }
 
 fn linked(link: &str) -> Setup {
@@ -51,7 +55,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         let setup =
             Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
         for bad in possible_in(&setup) {
-            assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
+            assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
 }
@@ -68,7 +72,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
     ] {
         let kinds = Kinds::read(kinds, '.').expect("these are kinds");
         for bad in possible_in(&linked(link)) {
-            assert_agree(linked(link), Bounds { violation: bad, max_faults: 2, kinds });
+            assert_agree(linked(link), Bounds { property: bad, max_faults: 2, kinds });
         }
     }
 }
@@ -91,7 +95,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
     for (number, setup) in search_bases().take(25).enumerate() {
         let possible = possible_in(&setup);
         let bad = possible[number % possible.len()];
-        assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
+        assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
     }
 }
 
@@ -105,7 +109,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
     ] {
         let setup = linked(link);
         for bad in possible_in(&setup) {
-            assert_agree(setup, Bounds { violation: bad, max_faults: 1, kinds: Kinds::ALL });
+            assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
 }

@@ -14,10 +14,10 @@ use crate::support::{A, B, acquired, at, has, link, linked, millis, run, sample,
 const TOLERANCE: Duration = Duration::from_millis(500);
 
 /// A run for each seed. The fault begins within a whole cycle of renewals, and B at any time before.
-fn runs(lock: Params, kind: FaultKind, seeds: u32) -> impl Iterator<Item = (Time, Trace)> {
+fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, Trace)> {
     (0..seeds).zip(sample(any::<[u64; 2]>())).map(move |(seed, [onset, start])| {
         let begins = at(6_000) + Duration::from_micros(onset % 7_500_000);
-        let faults = [Fault { start: Start::At(begins), kind }].iter().collect();
+        let faults = [fault.starting(Start::At(begins))].into();
         let starts = lock.starts.with(B, millis(200 + start % 5_000));
         (begins, run(Params { seed, faults, starts, ..lock }))
     })
@@ -33,11 +33,9 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
         let limits = Report::of(&Query::from(lock).setup()).own;
         let length = |limit| tried_length(limit).expect("there is a limit");
-        for kind in [
-            FaultKind::Pause { client: A, length: length(limits.freeze) },
-            FaultKind::Outage { length: length(limits.outage) },
-        ] {
-            for (_, trace) in runs(lock, kind, 1_000) {
+        for fault in [Fault::pause(A, length(limits.freeze)), Fault::outage(length(limits.outage))]
+        {
+            for (_, trace) in runs(lock, fault, 1_000) {
                 assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
             }
         }
@@ -46,9 +44,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
             panic!("no crash")
         };
         let at_worst_moment = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
-        for (crash, trace) in
-            runs(lock, FaultKind::Crash { client: A }, 1_000).chain(at_worst_moment)
-        {
+        for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_moment) {
             assert!(
                 acquired(&trace, B).0 <= crash + length(limits.takeover),
                 "{}",
@@ -68,12 +64,11 @@ fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
 
 #[test]
 fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_with_consul() {
-    let (crash, freeze) =
-        (FaultKind::Crash { client: A }, FaultKind::Pause { client: A, length: seconds(60) });
-    for (service, kind, least, most) in
+    let (crash, freeze) = (Fault::crash(A), Fault::pause(A, seconds(60)));
+    for (service, fault, least, most) in
         [("kubernetes", crash, 15, 24), ("consul", crash, 45, 50), ("consul", freeze, 45, 50)]
     {
-        for (begins, trace) in runs(leader(&format!("service={service}&latency=0")), kind, 200) {
+        for (begins, trace) in runs(leader(&format!("service={service}&latency=0")), fault, 200) {
             let renewed = trace.events.iter().rfind(|it| {
                 it.at < begins
                     && matches!(it.kind, EventKind::Acquired { .. } | EventKind::Extended { .. })
@@ -162,8 +157,8 @@ fn times_of_real_servers_lie_within_the_range_of_the_model() {
     for &(service, fault, milestone, real) in MEASURED {
         // Of two leases in a link, the last one counts.
         let lock = Query::parse(&format!("workload=leader&scenario=custom&lease=15&work=2&latency=1&faults={fault}&service={service}")).0.params;
-        let kind = lock.faults.iter().next().expect("a fault").kind;
-        let mut model: Vec<Duration> = runs(lock, kind, 300)
+        let first = lock.faults[0];
+        let mut model: Vec<Duration> = runs(lock, first, 300)
             .filter(|(begins, trace)| !freezes_in_renewal(*begins, trace))
             .filter_map(|(begins, trace)| {
                 let event = trace.events.iter().find(|it| match milestone {

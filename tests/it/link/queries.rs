@@ -308,7 +308,7 @@ fn faults_after_the_sixteenth_are_named_and_left_out() {
     assert_eq!(told.len(), 2, "{told:?}");
     assert!(told[0].contains("Entry 17 of faults"), "{told:?}");
     let (query, _) = Query::parse(&format!("scenario=custom&faults={more}"));
-    assert_eq!(query.params.faults.iter().count(), 16);
+    assert_eq!(query.params.faults.len(), 16);
 }
 
 #[test]

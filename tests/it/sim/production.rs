@@ -147,12 +147,9 @@ fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
         sample(workload_setups()).map(Trace::of).filter(|it| it.outcome.ending == Ending::Deadlock);
     for trace in stuck.take(150) {
         // A fault without any effect keeps the run going until its time.
-        let idle = Fault {
-            start: Start::At(trace.end + seconds(200)),
-            kind: FaultKind::Pause { client: A, length: seconds(0) },
-        };
+        let idle = Fault::pause(A, seconds(0)).starting(Start::At(trace.end + seconds(200)));
         let mut longer = trace.setup.as_custom();
-        longer.faults.push(idle);
+        longer.faults = longer.faults.with(idle).expect("there is room");
         assert_eq!(run(longer).outcome.accepted, trace.outcome.accepted, "{}", link(&trace.setup));
     }
 }

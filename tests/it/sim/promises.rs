@@ -3,8 +3,8 @@
 
 use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
 use lock_simulator::sim::{
-    ClockSetting, Duration, EventKind, Fault, FaultKind, GaveUp, Params, ReleaseMode, RenewMode,
-    ServiceKind, ServiceOption, Setup, SpanKind, Token, Trace,
+    ClockSetting, Duration, EventKind, Extent, Fault, FaultKind, GaveUp, Params, ReleaseMode,
+    RenewMode, ServiceKind, ServiceOption, Setup, SpanKind, Target, Token, Trace,
 };
 use proptest::prelude::*;
 
@@ -26,14 +26,15 @@ fn is_careless(params: &Params) -> bool {
 fn service_can_fail(setup: &Setup) -> bool {
     let params = setup.params();
     let careless = is_careless(params);
-    let forgets = |kind: FaultKind| {
-        let is_lost = matches!(kind, FaultKind::ServerCrash { .. } | FaultKind::Split { .. });
-        is_lost || matches!(kind, FaultKind::Jump { .. } | FaultKind::Failover)
-    };
-    let is_jump = |fault: &Fault| matches!(fault.kind, FaultKind::Jump { .. });
+    let is_jump = |fault: &Fault| fault.kind == FaultKind::Jump && fault.target.server().is_some();
+    let forgets =
+        |kind| matches!(kind, FaultKind::Restart | FaultKind::Split | FaultKind::Failover);
     let slewed = params.clock == ClockSetting::Slew && setup.faults().iter().any(is_jump);
-    let forgetful = setup.faults().iter().any(|fault| forgets(fault.kind));
-    let is_set = setup.faults().iter().any(|it| matches!(it.kind, FaultKind::SetClock { .. }));
+    let forgetful = setup.faults().iter().any(|fault| forgets(fault.kind) || is_jump(fault));
+    let is_set = setup
+        .faults()
+        .iter()
+        .any(|it| matches!((it.target, it.extent), (Target::Client(_), Extent::By(_))));
     let trusts_clients = params.goes_by_client_clocks()
         || params.is_timed_by_waiters() && params.clock == ClockSetting::Slew;
     slewed
@@ -47,8 +48,8 @@ fn only_slews(setup: &Setup) -> bool {
     let params = setup.params();
     let careless = is_careless(params);
     let forgets = |kind: FaultKind| {
-        let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split { .. });
-        is_replaced || matches!(kind, FaultKind::ServerCrash { .. })
+        let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
+        is_replaced || matches!(kind, FaultKind::Restart)
     };
     params.clock == ClockSetting::Slew
         && !careless
@@ -121,8 +122,8 @@ proptest! {
             .collect();
         let params = setup.params();
         let forgets = |kind| {
-            let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split { .. });
-            is_replaced || matches!(kind, FaultKind::ServerCrash { .. })
+            let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
+            is_replaced || matches!(kind, FaultKind::Restart)
         };
         let forgets = params.service == ServiceKind::Redis
             && setup.faults().iter().any(|fault| forgets(fault.kind));
@@ -149,8 +150,8 @@ proptest! {
     fn if_redis_comes_back_every_client_gets_the_key(
         setup in custom_setups(&[ServiceKind::Redis]),
     ) {
-        let for_ever = |kind| matches!(kind, FaultKind::ServerCrash { down: None, .. });
-        if !setup.faults().iter().any(|fault| for_ever(fault.kind)) {
+        let for_ever = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
+        if !setup.faults().iter().any(for_ever) {
             let trace = Trace::of(setup);
             prop_assert_eq!(&trace.outcome.waiting, &[]);
             prop_assert_eq!(&trace.outcome.unfinished, &[]);

@@ -52,7 +52,7 @@ fn end_of_faults(trace: &Trace) -> Time {
             own.map(|event| event.at + offset).max()
         }
     };
-    let ended = |fault: &Fault| begun(fault).map(|at| at + fault.kind.length());
+    let ended = |fault: &Fault| begun(fault).map(|at| at + fault.length());
     trace.setup.faults().iter().filter_map(ended).max().unwrap_or(Time::ZERO)
 }
 

@@ -17,12 +17,8 @@ fn with(setup: Setup, storage: Policy, mark: bool) -> Option<Setup> {
 
 /// Whether a single Redis may hand out a token twice: it has forgotten its counter.
 fn tokens_may_repeat(setup: &Setup) -> bool {
-    let forgets = |kind| {
-        matches!(
-            kind,
-            FaultKind::Failover | FaultKind::Split { .. } | FaultKind::ServerCrash { .. }
-        )
-    };
+    let forgets =
+        |kind| matches!(kind, FaultKind::Failover | FaultKind::Split | FaultKind::Restart);
     setup.params().service == ServiceKind::Redis
         && setup.faults().iter().any(|fault| forgets(fault.kind))
 }

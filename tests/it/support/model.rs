@@ -5,11 +5,11 @@
 //! running world, and the judge. A mistake in these would be in both and go unnoticed here.
 //! `schedules.rs` runs its faults from lists instead.
 
-use lock_simulator::explore::search::{Bounds, Scope, Violation};
+use lock_simulator::explore::search::{Bounds, Scope};
 use lock_simulator::sim::{
-    ClientId, Duration, FaultKind, Judge, Outcome, Route, Setup, Time, World,
+    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Route, Setup, Time, World,
 };
-use stateright::{Checker, HasDiscoveries, Model, Property};
+use stateright::{Checker, HasDiscoveries, Model};
 
 /// Links and bounds with which nothing goes wrong, so that both have to search to the end.
 pub const COMPARED: [(&str, &str); 2] = [
@@ -27,7 +27,7 @@ pub const GOES_WRONG: [(&str, &str); 2] = [
 pub struct Schedules {
     base: Setup,
     bounds: Bounds,
-    kinds: Vec<FaultKind>,
+    faults: Vec<Fault>,
 }
 
 /// A run as it stands.
@@ -56,7 +56,7 @@ enum Place {
 #[derive(Clone, Copy, Debug, PartialEq, Hash)]
 struct Open {
     at: Time,
-    kind: FaultKind,
+    fault: Fault,
 }
 
 /// What can be done next.
@@ -64,7 +64,7 @@ struct Open {
 pub enum Action {
     /// The next event happens.
     GoOn,
-    /// The fault with this place in `Schedules::kinds` begins.
+    /// The fault with this place in `Schedules::faults` begins.
     Begin(usize),
     /// The fault with this place in `State::open` ends.
     End(usize),
@@ -84,7 +84,7 @@ pub struct Checked {
 impl Schedules {
     /// The runs with at most so many faults as the bounds say.
     pub fn new(base: Setup, bounds: Bounds) -> Schedules {
-        Schedules { base, bounds, kinds: Scope::new(&base, bounds).faults() }
+        Schedules { base, bounds, faults: Scope::new(&base, bounds).faults() }
     }
 
     /// Has all of them checked by one thread, depth first, until one is found that goes wrong.
@@ -101,12 +101,12 @@ impl Schedules {
     fn is_good(&self, state: &State) -> bool {
         if state.world.next_at().is_some() {
             // Only the end of a run shows that it is stuck.
-            return self.bounds.violation == Violation::Stuck
-                || !self.bounds.violation.is_in(state.judge.so_far());
+            return self.bounds.property == Property::Stuck
+                || !self.bounds.property.is_in(state.judge.so_far());
         }
         let end = state.world.end();
         let outcome: Outcome = state.judge.clone().conclude(end);
-        !self.bounds.violation.is_in(&outcome)
+        !self.bounds.property.is_in(&outcome)
     }
 }
 
@@ -133,11 +133,11 @@ impl Model for Schedules {
             return;
         };
         if state.begun < usize::from(self.bounds.max_faults) {
-            let can_begin = |&number: &usize| state.can_begin(self.kinds[number], place);
-            actions.extend((state.taken..self.kinds.len()).filter(can_begin).map(Action::Begin));
+            let can_begin = |&number: &usize| state.can_begin(self.faults[number], place);
+            actions.extend((state.taken..self.faults.len()).filter(can_begin).map(Action::Begin));
         }
         if let Place::Step(at) = place {
-            let first = state.taken.saturating_sub(self.kinds.len());
+            let first = state.taken.saturating_sub(self.faults.len());
             let can_end = |&number: &usize| state.can_end(number, at);
             actions.extend((first..state.open.len()).filter(can_end).map(Action::End));
         }
@@ -148,81 +148,76 @@ impl Model for Schedules {
         match (action, state.place) {
             (Action::GoOn, place) => state.go_on(place),
             (Action::Begin(number), Some(place)) => {
-                state.begin(self.kinds[number], place);
+                state.begin(self.faults[number], place);
                 state.taken = number + 1;
             }
             (Action::End(number), Some(Place::Step(at))) => {
                 state.end(number, at);
                 // The faults behind it have moved up.
-                state.taken = self.kinds.len() + number;
+                state.taken = self.faults.len() + number;
             }
             (Action::Begin(_) | Action::End(_), _) => return None,
         }
         Some(state)
     }
 
-    fn properties(&self) -> Vec<Property<Self>> {
-        vec![Property::always(GOOD, Schedules::is_good)]
+    fn properties(&self) -> Vec<stateright::Property<Self>> {
+        vec![stateright::Property::always(GOOD, Schedules::is_good)]
     }
 }
 
 impl State {
-    fn can_begin(&self, kind: FaultKind, place: Place) -> bool {
-        let is_open = |open: &Open| open.kind == kind;
-        let fits = match (kind, place) {
-            (
-                FaultKind::Pause { client, .. }
-                | FaultKind::Crash { client }
-                | FaultKind::Delay { client, route: Route::ToStorage, .. },
-                Place::Write(writer),
-            ) => {
-                client == writer
-                    && (self.at_write.iter().filter(|(id, _)| *id == writer).count() == 1
-                        || matches!(kind, FaultKind::Delay { .. }))
+    fn can_begin(&self, fault: Fault, place: Place) -> bool {
+        let is_open = |open: &Open| open.fault == fault;
+        let stopped = fault
+            .target
+            .client()
+            .filter(|_| matches!(fault.kind, FaultKind::Pause | FaultKind::Crash));
+        let fits = match place {
+            Place::Write(writer) => {
+                let is_first = self.at_write.iter().filter(|(id, _)| *id == writer).count() == 1;
+                stopped == Some(writer) && is_first || fault.target.writer() == Some(writer)
             }
-            (FaultKind::Delay { route: Route::ToStorage, .. }, Place::Step(_))
-            | (_, Place::Write(_)) => false,
-            (FaultKind::Pause { client, .. } | FaultKind::Crash { client }, Place::Step(_)) => {
-                !self.world.is_done(client)
+            Place::Step(_) => {
+                fault.target.writer().is_none() && !stopped.is_some_and(|it| self.world.is_done(it))
             }
-            (_, Place::Step(_)) => true,
         };
         fits && !self.world.is_closing() && !self.open.iter().any(is_open)
     }
 
-    fn begin(&mut self, kind: FaultKind, place: Place) {
+    fn begin(&mut self, fault: Fault, place: Place) {
         let at = match place {
             Place::Step(at) => at,
             Place::Write(_) => self.world.now(),
         };
-        self.world.inject(at, kind, &mut self.judge);
+        self.world.inject(at, fault, &mut self.judge);
         self.begun += 1;
-        if kind.has_variable_length() {
-            self.open.push(Open { at, kind });
+        if fault.has_variable_length() {
+            self.open.push(Open { at, fault });
         } else {
-            let end = self.world.end_of(at, kind).unwrap_or(at);
-            self.world.settle(at, kind, end);
+            let end = self.world.end_of(at, &fault).unwrap_or(at);
+            self.world.settle(at, &fault, end);
         }
     }
 
     fn can_end(&self, number: usize, to: Time) -> bool {
-        let Open { at, kind } = self.open[number];
-        let length = |end: Time| kind.length().saturating_sub(end.since(to));
-        let end = self.world.end_of(at, kind);
+        let Open { at, fault } = self.open[number];
+        let length = |end: Time| fault.length().saturating_sub(end.since(to));
+        let end = self.world.end_of(at, &fault);
         end.is_some_and(|end| to < end && length(end) > Duration::ZERO)
     }
 
     fn end(&mut self, number: usize, to: Time) {
-        let Open { at, kind } = self.open.remove(number);
-        self.world.settle(at, kind, to);
+        let Open { at, fault } = self.open.remove(number);
+        self.world.settle(at, &fault, to);
     }
 
     fn go_on(&mut self, place: Option<Place>) {
         if let Some(Place::Step(now)) = place {
             // A fault that has reached its greatest length ends here.
             for number in (0..self.open.len()).rev() {
-                let Open { at, kind } = self.open[number];
-                if self.world.end_of(at, kind) == Some(now) {
+                let Open { at, fault } = self.open[number];
+                if self.world.end_of(at, &fault) == Some(now) {
                     self.end(number, now);
                 }
             }

@@ -9,6 +9,7 @@ use lock_simulator::sim::{
     ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, Workload, limits,
 };
 use proptest::prelude::*;
+use proptest::sample::Index;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
@@ -50,67 +51,36 @@ fn up_to(most: Duration) -> impl Strategy<Value = Duration> {
     .prop_map(Duration::from_micros)
 }
 
-/// How many kinds of faults leave a lock's promises intact. An endless hang or a forced unlock does
-/// not.
-const LOCK_KINDS: u8 = 11;
-const ALL_KINDS: u8 = 17;
+/// The kinds of faults that leave a lock's promises intact. An endless hang or a forced unlock does
+/// not. Freezes and late messages come twice, since they do most.
+const LOCK_KINDS: &[FaultKind] = {
+    use FaultKind::*;
+    &[Pause, Pause, Crash, Delay, Delay, Lose, Partition, Jump, Back, Restart, Split, Failover]
+};
 
 /// A fault. It starts early and is short, so that several of them affect one run.
-fn faults(kinds: u8) -> impl Strategy<Value = Fault> {
-    let client = (0..ClientId::MOST)
-        .prop_map(|index| ClientId::first(index + 1).last().unwrap_or(ClientId::A));
-    let server =
-        (1..=5_u8).prop_map(|number| ServerId::first(number).last().unwrap_or(ServerId::FIRST));
+fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
     let start = prop_oneof![
         2 => up_to(Duration::from_secs(12)).prop_map(|after| (None, after)),
         3 => (choice(Anchor::ALL), up_to(Duration::from_secs(2)))
             .prop_map(|(anchor, offset)| (Some(anchor), offset)),
     ];
-    let what =
-        (0..kinds, client, server, up_to(Duration::from_secs(20)), start, any::<[bool; 4]>());
-    what.prop_map(
-        |(kind, client, server, length, (anchor, offset), [flag, is_back, is_one, is_storage])| {
-            let some = Some(length).filter(|_| flag);
-            let end = Some(server).filter(|_| is_one);
-            let route = match (is_storage, is_back) {
-                (true, true) => Route::FromStorage,
-                (true, false) => Route::ToStorage,
-                (false, true) => Route::FromService(end),
-                (false, false) => Route::ToService(end),
-            };
-            let kind = match kind {
-                0 | 1 => FaultKind::Pause { client, length },
-                2 => FaultKind::Crash { client },
-                3 => FaultKind::Delay { client, route: Route::ToStorage, by: Some(length) },
-                7 => FaultKind::Delay { client, route, by: some },
-                4 => FaultKind::Partition {
-                    client,
-                    server: Some(server).filter(|_| flag),
-                    length: Some(length),
-                },
-                5 => FaultKind::Jump { server, by: length },
-                6 => FaultKind::ServerCrash { server, down: some },
-                8 => {
-                    let to = if is_back { Direction::Back } else { Direction::Ahead };
-                    FaultKind::SetClock { client, to, by: length }
-                }
-                9 => FaultKind::Split { client, length: Some(length) },
-                11 | 12 => FaultKind::Outage { length },
-                13 | 14 => FaultKind::Hang { client, length: some },
-                15 => FaultKind::Stop { client },
-                16 => FaultKind::Revoke { client },
-                _ => FaultKind::Failover,
-            };
-            // A start that is tied to a job means the job of the client that the fault happens to,
-            // as in links.
-            let whose = kind.client().unwrap_or(ClientId::A);
-            let start = match anchor {
-                Some(anchor) => Start::After { client: whose, anchor, offset },
-                None => Start::At(Time::ZERO + offset),
-            };
-            Fault { start, kind }
-        },
-    )
+    let parts =
+        (choice(kinds), any::<[Index; 3]>(), any::<bool>(), up_to(Duration::from_secs(20)), start);
+    parts.prop_map(|(kind, [group, target, extent], has_several, amount, (anchor, offset))| {
+        let rules = kind.rules();
+        // Most services have one server, and a fault of another one would be left out.
+        let servers = if has_several { 5 } else { 1 };
+        let target = *target.get(&group.get(rules.targets).all(ClientId::MOST as u8, servers));
+        // A start that is tied to a job means the job of the client that the fault happens to, as
+        // in links.
+        let client = target.client().unwrap_or(ClientId::A);
+        let start = match anchor {
+            Some(anchor) => Start::After { client, anchor, offset },
+            None => Start::At(Time::ZERO + offset),
+        };
+        Fault { kind, target, start, extent: extent.get(rules.extents).with_amount(amount) }
+    })
 }
 
 fn fault_lists() -> impl Strategy<Value = FaultList> {
@@ -118,7 +88,7 @@ fn fault_lists() -> impl Strategy<Value = FaultList> {
         6 => proptest::collection::vec(faults(LOCK_KINDS), 0..5),
         1 => proptest::collection::vec(faults(LOCK_KINDS), 5..=FaultList::MOST),
     ]
-    .prop_map(|faults| faults.iter().collect())
+    .prop_map(|faults| FaultList::of(faults).expect("there is room"))
 }
 
 prop_compose! {
@@ -269,8 +239,8 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
         }
         Kind::Millis(range) => or_default(short(range, 300)),
         Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
-        Kind::Faults => proptest::collection::vec(faults(ALL_KINDS), 0..4)
-            .prop_map(|list| Value::Faults(list.iter().collect()))
+        Kind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
+            .prop_map(|list| Value::Faults(FaultList::of(list).expect("there is room")))
             .boxed(),
         Kind::Starts => or_default(
             up_to(Duration::from_secs(2))

@@ -1,11 +1,11 @@
 //! All schedules of faults, tried one by one: each is a list of faults that is run from the
 //! beginning. Nothing is shared, and nothing is skipped.
 
-use lock_simulator::explore::search::{Bounds, Kinds, Scope, SearchedFault, Violation};
+use lock_simulator::explore::search::{Bounds, Kinds, Scope};
 use lock_simulator::sim::{
-    Anchor, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Fault, FaultKind,
-    FaultList, GaveUp, Observer, Outcome, Params, Route, ServerId, ServiceKind, Setup, Start, Time,
-    World, limits,
+    Anchor, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Extent, Fault,
+    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, Property, Route, ServerId,
+    ServiceKind, Setup, Start, Time, Trial, World, limits,
 };
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
@@ -17,12 +17,12 @@ pub struct Tried {
     /// For each schedule when its last fault begins.
     begun: Vec<Time>,
     /// For each kind of harm the size of the smallest schedule that does it, if there is one.
-    best: [Option<Size>; Violation::ALL.len()],
+    best: [Option<Size>; Property::SEARCHABLE.len()],
 }
 
 impl Tried {
     /// The size of the smallest schedule that does this harm, if there is one.
-    pub fn best(&self, bad: Violation) -> Option<&Size> {
+    pub fn best(&self, bad: Property) -> Option<&Size> {
         self.best[bad as usize].as_ref()
     }
 
@@ -46,7 +46,7 @@ pub fn size(params: Params, added: usize) -> Option<Size> {
         record.begun.iter().filter(|(number, _)| *number < added).map(|(_, at)| *at).collect();
     begun.sort();
     let faults = params.faults.iter().take(added);
-    let length = faults.fold(Duration::ZERO, |sum, fault| sum + extent(fault.kind));
+    let length = faults.fold(Duration::ZERO, |sum, fault| sum + extent(fault));
     (begun.len() == added).then_some((length, begun))
 }
 
@@ -63,7 +63,7 @@ struct Added {
     fault: Fault,
     is_open: bool,
     /// The fault before an end was chosen for it, and that end.
-    closed: Option<(FaultKind, Time)>,
+    closed: Option<(Extent, Time)>,
 }
 
 struct All {
@@ -123,8 +123,8 @@ impl Observer for Record {
 impl All {
     fn setup(&self, added: &[Added]) -> Setup {
         let own = self.base.faults;
-        let added: Vec<Fault> = added.iter().map(|added| added.fault).collect();
-        let faults: FaultList = added.iter().chain(own.iter()).collect();
+        let faults = added.iter().map(|added| added.fault).chain(own.iter().copied());
+        let faults = FaultList::of(faults).expect("there is room");
         Setup::new(Params { faults, ..self.base }).expect("the schedule is possible")
     }
 
@@ -154,8 +154,8 @@ impl All {
                 // It never begins, so this is a schedule with one fault fewer.
                 continue;
             };
-            let begun = match one.fault.kind {
-                FaultKind::Delay { client, .. } => {
+            let begun = match one.fault.target.writer() {
+                Some(client) => {
                     let arrived =
                         record.writes.iter().find(|(writer, at)| *writer == client && at > begun);
                     match arrived {
@@ -163,7 +163,7 @@ impl All {
                         None => continue,
                     }
                 }
-                _ => *begun,
+                None => *begun,
             };
             let ends = record.times.iter().filter(|at| **at >= from && **at > begun);
             // It can also outlast the run.
@@ -177,8 +177,9 @@ impl All {
         if left == 0 {
             return;
         }
-        for kind in self.kinds(longest) {
-            let clashes = |added: &Added| added.is_open && added.fault.kind == kind;
+        for fault in self.faults(longest) {
+            let clashes =
+                |added: &Added| added.is_open && added.fault.starting(fault.start) == fault;
             if added.iter().any(clashes) {
                 continue;
             }
@@ -187,32 +188,25 @@ impl All {
                 .iter()
                 .filter(|at| **at >= from && **at <= record.closed.unwrap_or(limits::LATEST));
             let starts = times.map(|at| (Start::At(*at), *at));
-            let at_write = match kind {
-                FaultKind::Pause { client, .. }
-                | FaultKind::Delay { client, route: Route::ToStorage, .. }
-                | FaultKind::Crash { client } => {
-                    let (anchor, offset) = (Anchor::Write, Duration::ZERO);
-                    Some((Start::After { client, anchor, offset }, from))
-                }
-                _ => None,
-            };
-            let only_at_write = matches!(kind, FaultKind::Delay { route: Route::ToStorage, .. });
+            let stopped = fault
+                .target
+                .client()
+                .filter(|_| matches!(fault.kind, FaultKind::Pause | FaultKind::Crash));
+            let writer = fault.target.writer();
+            let at_write =
+                stopped.or(writer).map(|client| (Start::on(client, Anchor::Write), from));
+            let only_at_write = writer.is_some();
             // Nothing happens to a client that is done.
             let is_over = |at: Time| {
-                let gone = |&(client, over): &(ClientId, Time)| {
-                    over < at
-                        && matches!(kind, FaultKind::Pause { client: who, .. }
-                            | FaultKind::Crash { client: who } if who == client)
-                };
-                record.over.iter().any(gone)
+                record.over.iter().any(|&(client, over)| over < at && stopped == Some(client))
             };
-            let is_retry = |at| matches!(kind, FaultKind::Delay { client, .. } if record.retries.contains(&(client, at)));
+            let is_retry = |at| writer.is_some_and(|client| record.retries.contains(&(client, at)));
             let starts = starts
                 .filter(|(_, at)| (!only_at_write || is_retry(*at)) && !is_over(*at))
                 .chain(at_write);
             for (start, at) in starts.collect::<Vec<_>>() {
-                let fault = Fault { start, kind };
-                let is_open = kind.has_variable_length();
+                let fault = fault.starting(start);
+                let is_open = fault.has_variable_length();
                 let mut added = added.to_vec();
                 added.push(Added { fault, is_open, closed: None });
                 self.go_on(&added, at, left - 1);
@@ -240,8 +234,8 @@ impl All {
         ends.all(|end| {
             // The steps up to there are the same if nothing ends there, and no end is among them.
             let lasting = added.iter().map(|one| match one.closed {
-                Some((kind, its_end)) if its_end >= end => {
-                    Added { fault: Fault { kind, ..one.fault }, ..*one }
+                Some((extent, its_end)) if its_end >= end => {
+                    Added { fault: Fault { extent, ..one.fault }, ..*one }
                 }
                 _ => *one,
             });
@@ -260,7 +254,7 @@ impl All {
         };
         self.tried.begun.push(size.1.last().copied().unwrap_or_default());
         let outcome = Outcome::of(setup);
-        for bad in Violation::ALL.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+        for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
             let best = &mut self.tried.best[bad as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
                 *best = Some(size.clone());
@@ -272,126 +266,46 @@ impl All {
         Scope::new(&self.setup(&[]), Bounds::default())
     }
 
-    fn kinds(&self, longest: Duration) -> Vec<FaultKind> {
-        let setup = self.setup(&[]);
-        let clients: Vec<ClientId> = setup.clients().collect();
-        let servers: Vec<ServerId> = ServerId::first(setup.servers()).collect();
-        let with_keys = self.base.has_values();
-        let by_wall_clock = with_keys || self.base.service == ServiceKind::ShedLock;
-        let is_slewed = self.base.clock == ClockSetting::Slew;
-        let set_clocks = |to| {
-            clients.iter().flat_map(move |&client| {
-                self.scope().jumps().map(|by| FaultKind::SetClock { client, to, by })
-            })
-        };
-        let mut kinds = Vec::new();
+    /// All that can begin. It leaves out no clock that can be set, even if the search does.
+    fn faults(&self, longest: Duration) -> Vec<Fault> {
+        let (setup, scope) = (self.setup(&[]), self.scope());
+        let by_wall_clock = self.base.has_values() || self.base.service == ServiceKind::ShedLock;
+        let has_clocks = by_wall_clock || self.base.clock == ClockSetting::Slew;
+        let by_clients = self.base.service == ServiceKind::ShedLock && !self.base.dbtime;
+        let mut faults = Vec::new();
         for kind in self.kinds.iter() {
-            match kind {
-                SearchedFault::Pause => kinds.extend(
-                    clients.iter().map(|&client| FaultKind::Pause { client, length: longest }),
-                ),
-                SearchedFault::Outage => kinds.push(FaultKind::Outage { length: longest }),
-                SearchedFault::Hang => {
-                    for length in [Some(longest), None] {
-                        kinds.extend(
-                            clients.iter().map(|&client| FaultKind::Hang { client, length }),
-                        );
-                    }
-                }
-                SearchedFault::Stop => {
-                    kinds.extend(clients.iter().map(|&client| FaultKind::Stop { client }))
-                }
-                SearchedFault::Revoke => {
-                    kinds.extend(clients.iter().map(|&client| FaultKind::Revoke { client }))
-                }
-                SearchedFault::Crash => {
-                    kinds.extend(clients.iter().map(|&client| FaultKind::Crash { client }));
-                }
-                SearchedFault::Delay => kinds.extend(clients.iter().map(|&client| {
-                    let (route, by) = (Route::ToStorage, Some(longest));
-                    FaultKind::Delay { client, route, by }
-                })),
-                SearchedFault::Partition => {
-                    let several = servers.iter().filter(|_| servers.len() > 1).map(|id| Some(*id));
-                    let ends: Vec<Option<ServerId>> =
-                        std::iter::once(None).chain(several).collect();
-                    for &client in &clients {
-                        for &server in &ends {
-                            for length in [Some(longest), None] {
-                                kinds.push(FaultKind::Partition { client, server, length });
-                            }
-                        }
-                    }
-                }
-                SearchedFault::Jump
-                    if self.base.service == ServiceKind::ShedLock && !self.base.dbtime =>
-                {
-                    kinds.extend(set_clocks(Direction::Ahead))
-                }
-                SearchedFault::Jump if by_wall_clock || is_slewed => {
-                    for &server in &servers {
-                        let jumps = self.scope().jumps();
-                        kinds.extend(jumps.map(|by| FaultKind::Jump { server, by }));
-                    }
-                }
-                SearchedFault::Restart if with_keys => {
-                    for &server in &servers {
-                        let downs = self.scope().downs().into_iter().map(Some);
-                        kinds.extend(downs.map(|down| FaultKind::ServerCrash { server, down }));
-                    }
-                }
-                SearchedFault::Failover if self.base.service != ServiceKind::Redlock => {
-                    kinds.push(FaultKind::Failover);
-                }
-                SearchedFault::Split if self.base.service != ServiceKind::Redlock => kinds.extend(
-                    clients.iter().map(|&client| FaultKind::Split { client, length: None }),
-                ),
-                SearchedFault::Back if by_wall_clock || is_slewed => {
-                    kinds.extend(set_clocks(Direction::Back))
-                }
-                SearchedFault::Jump
-                | SearchedFault::Restart
-                | SearchedFault::Failover
-                | SearchedFault::Back
-                | SearchedFault::Split => {}
-                SearchedFault::Lose => {
-                    let several = servers.iter().filter(|_| servers.len() > 1).map(|id| Some(*id));
-                    let ends: Vec<Option<ServerId>> =
-                        std::iter::once(None).chain(several).collect();
-                    let service = ends
-                        .iter()
-                        .flat_map(|&end| [Route::ToService(end), Route::FromService(end)]);
-                    let ways: Vec<Route> =
-                        [Route::ToStorage, Route::FromStorage].into_iter().chain(service).collect();
-                    for &client in &clients {
-                        let loss = |&route: &Route| FaultKind::Delay { client, route, by: None };
-                        kinds.extend(ways.iter().map(loss));
-                    }
-                }
+            for target in setup.targets(kind) {
+                let is_within_bounds = match kind {
+                    FaultKind::Delay => target.writer().is_some(),
+                    FaultKind::Jump => has_clocks && target.client().is_some() == by_clients,
+                    FaultKind::Back => has_clocks,
+                    _ => true,
+                };
+                let trials = kind.rules().trials.iter().filter(|_| is_within_bounds);
+                let extents = trials.flat_map(|trial| match trial {
+                    Trial::AnyLength => vec![Extent::For(longest)],
+                    other => scope.extents(*other),
+                });
+                faults.extend(extents.map(|extent| Fault::new(kind, target, extent)));
             }
         }
-        kinds
+        faults
     }
 }
 
 fn closed(added: Added, begun: Time, end: Time) -> Added {
-    let length = end.since(begun);
-    let kind = added.fault.kind.lasting(length);
-    let closed = Some((added.fault.kind, end));
-    Added { fault: Fault { kind, ..added.fault }, is_open: false, closed }
+    Added {
+        fault: added.fault.with_amount(end.since(begun)),
+        is_open: false,
+        closed: Some((added.fault.extent, end)),
+    }
 }
 
 /// How long a fault is, as far as that makes one run smaller than another.
-pub fn extent(kind: FaultKind) -> Duration {
-    match kind {
-        FaultKind::Crash { .. }
-        | FaultKind::Stop { .. }
-        | FaultKind::Revoke { .. }
-        | FaultKind::Hang { length: None, .. }
-        | FaultKind::Delay { by: None, .. }
-        | FaultKind::Partition { length: None, .. }
-        | FaultKind::Split { length: None, .. } => *limits::FAULT.end(),
-        FaultKind::Jump { by, .. } | FaultKind::SetClock { by, .. } => by,
-        _ => kind.length(),
+pub fn extent(fault: &Fault) -> Duration {
+    if fault.extent == Extent::Forever {
+        *limits::FAULT.end()
+    } else {
+        fault.extent.amount().unwrap_or_default()
     }
 }

@@ -7,11 +7,11 @@ use std::path::Path;
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Params, Setup};
 use lock_simulator::tools::choose::{
-    Advice, Harm, Have, Syntax, System, Target, choose, highlight,
+    Advice, Have, Stake, Syntax, System, Target, choose, highlight,
 };
 
 fn all(millis: u64) -> impl Iterator<Item = (System, Advice)> {
-    let pairs = Harm::ALL.iter().flat_map(|&harm| Have::ALL.iter().map(move |&have| (harm, have)));
+    let pairs = Stake::ALL.iter().flat_map(|&harm| Have::ALL.iter().map(move |&have| (harm, have)));
     pairs
         .flat_map(|(harm, have)| {
             Target::ALL.iter().map(move |&target| System { harm, have, target })
@@ -20,13 +20,13 @@ fn all(millis: u64) -> impl Iterator<Item = (System, Advice)> {
 }
 
 fn advice(have: Have, target: Target, micros: u64) -> Advice {
-    choose(System { harm: Harm::Data, have, target }, Duration::from_micros(micros))
+    choose(System { harm: Stake::Data, have, target }, Duration::from_micros(micros))
 }
 
 #[test]
 fn a_reader_who_guards_payments_is_led_to_an_idempotency_key() {
-    assert!(Harm::Data.says().contains("payments") && !Harm::Time.says().contains("money"));
-    for (system, advice) in all(5000).filter(|(system, _)| system.harm == Harm::Data) {
+    assert!(Stake::Data.says().contains("payments") && !Stake::Time.says().contains("money"));
+    for (system, advice) in all(5000).filter(|(system, _)| system.harm == Stake::Data) {
         assert!(advice.note.contains("idempotency key"), "{system:?}");
     }
 }
@@ -90,7 +90,7 @@ fn the_example_run_loses_no_data_and_repeats_a_job_exactly_where_no_check_is_rec
         let Some(run) = advice.run else { continue };
         let class = Outcome::of(Setup::new(run).expect("it can be run")).class();
         assert_ne!(class, OutcomeClass::Corrupted, "{run:?}");
-        assert_eq!(class == OutcomeClass::Duplicated, system.harm == Harm::Time, "{run:?}");
+        assert_eq!(class == OutcomeClass::Duplicated, system.harm == Stake::Time, "{run:?}");
     }
 }
 

@@ -19,7 +19,10 @@ fn list(params: &Params) -> String {
 fn the_fault_of_a_scenario_is_a_sentence_that_can_be_changed() {
     let times = times("pause=8");
     let said = sentence(&times, 0).expect("A freezes");
-    assert_eq!((said.who, said.length), (Node::Client(ClientId::A), Some(Duration::from_secs(8))));
+    assert_eq!(
+        (said.who, said.extent.length()),
+        (Node::Client(ClientId::A), Some(Duration::from_secs(8)))
+    );
     assert_eq!(what_happens(said.who, &times)[said.what], "freezes");
     let length = reworded(&times, 0, Word::Length(Duration::from_secs(3)));
     assert_eq!(list(&length), "pause:A:work~0.25:3");

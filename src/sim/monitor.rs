@@ -1,39 +1,17 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
-use super::Violation;
-use crate::sim::{ClientId, Event, EventKind, Judge, Observer, Params, Unlock, Workload};
-
-/// Some clients.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Clients(u8);
-
-impl Clients {
-    /// All of them.
-    pub const ALL: Clients = Clients(u8::MAX);
-
-    /// Adds one.
-    pub fn insert(&mut self, client: ClientId) {
-        self.0 |= 1 << client.index();
-    }
-
-    /// Whether one is among them.
-    pub fn contains(self, client: ClientId) -> bool {
-        self.0 & 1 << client.index() != 0
-    }
-
-    fn union(self, other: Clients) -> Clients {
-        Clients(self.0 | other.0)
-    }
-
-    fn count(self) -> u32 {
-        self.0.count_ones()
-    }
-}
+use super::choice::{Unlock, Workload};
+use super::event::{Event, EventKind, Observer};
+use super::judge::Judge;
+use super::node::{ClientId, ClientSet};
+use super::outcome::{Ending, RunEnd};
+use super::property::Property;
+use super::setup::Params;
 
 /// What is known so far of whether a run goes wrong.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Status {
-    /// It does.
+    /// It has gone wrong.
     Bad,
     /// It does not, whatever else happens.
     Good,
@@ -46,7 +24,7 @@ pub enum Status {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Monitor {
     judge: Judge,
-    bad: Violation,
+    bad: Property,
     /// How many clients take part.
     clients: u32,
     /// Whether a write can still come after a client has written or is done.
@@ -54,24 +32,24 @@ pub struct Monitor {
     /// Whether the run has left out steps, at which no fault could begin or end.
     pub has_gaps: bool,
     /// Those who got the lock.
-    acquired: Clients,
+    acquired: ClientSet,
     /// Those whose write is on its way or has been.
-    sent: Clients,
+    sent: ClientSet,
     /// Those of whom no write can arrive any more.
-    spent: Clients,
+    spent: ClientSet,
     /// Those who are done: they know that they have given the lock back.
-    finished: Clients,
+    finished: ClientSet,
     /// Those who do not believe any more that they hold the lock, and will not again.
-    without_belief: Clients,
+    without_belief: ClientSet,
     /// Those who have died.
-    dead: Clients,
+    dead: ClientSet,
     /// Those who may not rely on the lock any more, and will not again.
-    without_promise: Clients,
+    without_promise: ClientSet,
 }
 
 impl Monitor {
     /// Watches a run for one thing that can go wrong.
-    pub fn new(bad: Violation, params: &Params) -> Monitor {
+    pub fn new(bad: Property, params: &Params) -> Monitor {
         Monitor {
             judge: Judge::default(),
             bad,
@@ -80,35 +58,39 @@ impl Monitor {
                 || params.workload != Workload::Update
                 || params.unlock == Unlock::Early,
             has_gaps: false,
-            acquired: Clients::default(),
-            sent: Clients::default(),
-            spent: Clients::default(),
-            finished: Clients::default(),
-            without_belief: Clients::default(),
-            dead: Clients::default(),
-            without_promise: Clients::default(),
+            acquired: ClientSet::default(),
+            sent: ClientSet::default(),
+            spent: ClientSet::default(),
+            finished: ClientSet::default(),
+            without_belief: ClientSet::default(),
+            dead: ClientSet::default(),
+            without_promise: ClientSet::default(),
         }
     }
 
     /// What is known so far.
     pub fn status(&self) -> Status {
         // Every run is without a write at first.
-        if self.bad != Violation::Stuck && self.bad.is_in(self.judge.so_far()) {
+        if self.bad != Property::Stuck && self.bad.is_in(self.judge.so_far()) {
             return Status::Bad;
         }
-        let left = |gone: Clients| self.clients - gone.count();
+        let left = |gone: ClientSet| self.clients - gone.count();
         let is_good = match self.bad {
             // Two have to do it at once, and nobody gets the lock a second time.
-            Violation::BeliefOverlap => left(self.without_belief) < 2,
-            Violation::LeaseOverlap => left(self.without_promise) < 2,
+            Property::BeliefOverlap => left(self.without_belief) < 2,
+            Property::LeaseOverlap => left(self.without_promise) < 2,
             // One update has neither periods nor leaders.
-            Violation::Missed | Violation::Duplicate | Violation::Stepdown => true,
-            Violation::Stuck => false,
-            Violation::Late => left(self.spent) == 0,
-            Violation::Overwritten => left(self.spent) == 0 || self.none_but_the_latest_is_left(),
+            Property::MissedJob | Property::Duplicate | Property::Stepdown => true,
+            Property::Stuck
+            | Property::HeldByDead
+            | Property::LateRefusal
+            | Property::Conflict
+            | Property::Fenced => false,
+            Property::LateWrite => left(self.spent) == 0,
+            Property::Overwritten => left(self.spent) == 0 || self.none_but_the_latest_is_left(),
             // If the last client that can write has not got the lock yet, it will read the newest
             // data first.
-            Violation::LostUpdate => {
+            Property::LostUpdate => {
                 left(self.spent) == 0
                     || left(self.spent) == 1 && left(self.spent.union(self.acquired)) == 1
             }
@@ -125,9 +107,14 @@ impl Monitor {
         left.next().is_none_or(|last| !self.judge.is_superseded(last)) && left.next().is_none()
     }
 
-    /// The judge, for the facts that only the end of the run tells.
-    pub fn judge(&self) -> &Judge {
-        &self.judge
+    /// What is known once the run has ended like this. It stays open if the run was cut short.
+    pub fn final_status(&self, end: RunEnd) -> Status {
+        let outcome = self.judge.clone().conclude(end);
+        match outcome.ending {
+            _ if self.bad.is_in(&outcome) => Status::Bad,
+            Ending::Complete | Ending::Deadlock => Status::Good,
+            Ending::CutShort => Status::Open,
+        }
     }
 }
 

@@ -1,0 +1,293 @@
+//! The one table of faults. Links, the editor, the search and the tests all read it.
+
+use super::choice::ClockSetting;
+use super::fault::{Extent, Fault, FaultKind, Route, Start, Target};
+use super::node::{ClientId, ServerId};
+use super::service::{Failover, LeaseClock, Profile};
+use super::setup::Setup;
+use super::time::Duration;
+
+/// A row of the table of faults.
+#[derive(Clone, Copy, Debug)]
+pub struct FaultRules {
+    /// An entry of the key `faults`. Its first word stands for the kind in links. The first two
+    /// letters of that word have to tell it from the other words.
+    pub example: &'static str,
+    /// What it can hit.
+    pub targets: &'static [TargetKind],
+    /// The extents that it can have, the usual one first. Their numbers mean nothing here.
+    pub extents: &'static [Extent],
+    /// The extents that a search tries.
+    pub trials: &'static [Trial],
+    /// When a search tries it without being told to.
+    pub frequency: Frequency,
+    /// Whether a service can have it.
+    applies: fn(&Profile) -> bool,
+    /// Whether a search tries it on a target.
+    is_tried: fn(&Setup, Target) -> bool,
+    pub(super) timing: Timing,
+}
+
+/// The variants of [`Target`], without their values.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TargetKind {
+    /// Any client that takes part.
+    Client,
+    /// Any connection to the lock service.
+    Connection,
+    /// A message on any route.
+    Message,
+    /// Any single lock server.
+    Server,
+    /// The whole lock service.
+    Service,
+}
+
+/// Extents that a search tries.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Trial {
+    /// The fault ends at any later step of the run.
+    AnyLength,
+    /// A server is down for a moment, or for longer than a lease.
+    Downtimes,
+    /// A clock is set by half a lease, or by more than a lease.
+    ClockSteps,
+    /// Just this extent.
+    Only(Extent),
+}
+
+/// Which searches try a kind of fault by default.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Frequency {
+    /// All of them: the fault is a usual cause of lost data.
+    Common,
+    /// Those for work that does not get done.
+    AgainstProgress,
+    /// None: the fault is rare, or there are too many ways to have it.
+    Rare,
+}
+
+/// What a fault has to meet to have an effect. Between two such events, all starts are alike.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Timing {
+    /// Every start is a run of its own. This is never wrong, only slower to search.
+    Any,
+    /// It holds back what the client would do next.
+    Freeze,
+    /// It ends the client after the last thing that it did.
+    Death,
+    /// It acts on messages.
+    Traffic,
+    /// It acts when somebody looks at the clock.
+    Clock,
+}
+
+const FOR: Extent = Extent::For(Duration::ZERO);
+const BY: Extent = Extent::By(Duration::ZERO);
+const FOREVER: Trial = Trial::Only(Extent::Forever);
+
+/// A fault of a client that lasts for a while.
+const fn lasting(example: &'static str) -> FaultRules {
+    FaultRules {
+        example,
+        targets: &[TargetKind::Client],
+        extents: &[FOR],
+        trials: &[Trial::AnyLength],
+        frequency: Frequency::Rare,
+        applies: |_| true,
+        is_tried: |_, _| true,
+        timing: Timing::Any,
+    }
+}
+
+/// A fault of a client that is never undone.
+const fn permanent(example: &'static str) -> FaultRules {
+    FaultRules { extents: &[Extent::Forever], trials: &[FOREVER], ..lasting(example) }
+}
+
+/// A fault of a client that may last for a while, or for ever.
+const fn lasting_or_permanent(example: &'static str) -> FaultRules {
+    let trials = &[Trial::AnyLength, FOREVER];
+    FaultRules { extents: &[FOR, Extent::Forever], trials, ..lasting(example) }
+}
+
+/// A client's clock that is set.
+const fn clock(example: &'static str) -> FaultRules {
+    let trials = &[Trial::ClockSteps];
+    FaultRules { extents: &[BY], trials, timing: Timing::Clock, ..lasting(example) }
+}
+
+impl FaultKind {
+    /// Its row of the table.
+    pub const fn rules(self) -> FaultRules {
+        use Frequency::{AgainstProgress, Common};
+        use TargetKind::{Client, Connection, Message, Server, Service};
+        match self {
+            FaultKind::Pause => FaultRules {
+                frequency: Common,
+                timing: Timing::Freeze,
+                ..lasting("pause:A:work~0.25:8")
+            },
+            FaultKind::Crash => {
+                FaultRules { frequency: Common, timing: Timing::Death, ..permanent("crash:A:2") }
+            }
+            FaultKind::Delay => FaultRules {
+                targets: &[Message],
+                frequency: Common,
+                // Only the arrival of a write can be moved once it is on its way.
+                is_tried: |_, target| target.writer().is_some(),
+                timing: Timing::Traffic,
+                ..lasting("delay:A-storage:write:8")
+            },
+            FaultKind::Partition => FaultRules {
+                targets: &[Connection],
+                frequency: Common,
+                timing: Timing::Traffic,
+                ..lasting_or_permanent("cut:A-service:2:7")
+            },
+            FaultKind::Jump => FaultRules {
+                targets: &[Client, Server],
+                frequency: Common,
+                is_tried: can_end_lease_early,
+                ..clock("jump:redis2:1.5:10")
+            },
+            FaultKind::Restart => FaultRules {
+                targets: &[Server],
+                trials: &[Trial::Downtimes],
+                frequency: Common,
+                applies: |profile| profile.forgets,
+                ..lasting_or_permanent("crash:redis3:4:2")
+            },
+            FaultKind::Failover => FaultRules {
+                targets: &[Service],
+                extents: &[Extent::Instant],
+                trials: &[Trial::Only(Extent::Instant)],
+                frequency: Common,
+                applies: has_standby,
+                ..lasting("failover:service:1")
+            },
+            FaultKind::Lose => FaultRules {
+                targets: &[Message],
+                timing: Timing::Traffic,
+                ..permanent("lose:service-A:0")
+            },
+            FaultKind::Back => FaultRules { is_tried: can_mislead_client, ..clock("back:A:1:6") },
+            FaultKind::Split => FaultRules {
+                trials: &[FOREVER],
+                applies: has_standby,
+                ..lasting_or_permanent("split:A:1:10")
+            },
+            FaultKind::Outage => FaultRules {
+                targets: &[Service],
+                frequency: AgainstProgress,
+                ..lasting("outage:service:7:14")
+            },
+            FaultKind::Hang => {
+                FaultRules { frequency: AgainstProgress, ..lasting_or_permanent("hang:A:1") }
+            }
+            FaultKind::Stop => FaultRules { frequency: AgainstProgress, ..permanent("stop:A:6") },
+            FaultKind::Revoke => permanent("revoke:A:3"),
+        }
+    }
+}
+
+fn has_standby(profile: &Profile) -> bool {
+    profile.failover != Failover::Restart
+}
+
+/// Whether a clock that is set ahead is one by which leases end. A monotonic clock cannot jump, but
+/// it can be slewed.
+fn can_end_lease_early(setup: &Setup, target: Target) -> bool {
+    let params = setup.params();
+    let is_set =
+        params.clock == ClockSetting::Slew || params.profile().lease_clock == LeaseClock::Wall;
+    is_set && target.client().is_some() == params.goes_by_client_clocks()
+}
+
+/// Whether a client goes by a clock that can be set back. Most clients never look at theirs.
+fn can_mislead_client(setup: &Setup, _: Target) -> bool {
+    let params = setup.params();
+    let is_set =
+        params.clock == ClockSetting::Slew || params.profile().client_clock == LeaseClock::Wall;
+    let looks =
+        setup.clients().map(|id| setup.job(id)).any(|job| job.check || job.abort_on_lease_loss);
+    params.goes_by_client_clocks() || is_set && (looks || params.is_timed_by_waiters())
+}
+
+impl TargetKind {
+    /// All targets of this kind among so many clients and servers. Where there is one server, it is
+    /// the service.
+    pub fn all(self, clients: u8, servers: u8) -> Vec<Target> {
+        let clients = ClientId::first(clients.into());
+        let several = || ServerId::first(servers).filter(move |_| servers > 1);
+        let ends = || std::iter::once(None).chain(several().map(Some));
+        let routes = || {
+            let service = ends().flat_map(|end| [Route::ToService(end), Route::FromService(end)]);
+            [Route::ToStorage, Route::FromStorage].into_iter().chain(service)
+        };
+        match self {
+            TargetKind::Client => clients.map(Target::Client).collect(),
+            TargetKind::Connection => {
+                clients.flat_map(|id| ends().map(move |end| Target::Connection(id, end))).collect()
+            }
+            TargetKind::Message => clients
+                .flat_map(|id| routes().map(move |route| Target::Message(id, route)))
+                .collect(),
+            TargetKind::Server => ServerId::first(servers).map(Target::Server).collect(),
+            TargetKind::Service => vec![Target::Service],
+        }
+    }
+
+    fn of(target: Target) -> TargetKind {
+        match target {
+            Target::Client(_) => TargetKind::Client,
+            Target::Connection(..) => TargetKind::Connection,
+            Target::Message(..) => TargetKind::Message,
+            Target::Server(_) => TargetKind::Server,
+            Target::Service => TargetKind::Service,
+        }
+    }
+}
+
+impl Fault {
+    /// Whether the table allows it, and a run with this service and so many clients has all that it
+    /// needs.
+    pub fn is_possible(&self, profile: &Profile, clients: u8) -> bool {
+        let rules = self.kind.rules();
+        let anchored = match self.start {
+            Start::At(_) => None,
+            Start::After { client, .. } => Some(client),
+        };
+        rules.targets.contains(&TargetKind::of(self.target))
+            && rules.extents.iter().any(|extent| extent.is_like(self.extent))
+            && (rules.applies)(profile)
+            && self
+                .target
+                .client()
+                .into_iter()
+                .chain(anchored)
+                .all(|id| id.index() < clients.into())
+            && self.target.server().is_none_or(|id| id.number() <= profile.servers)
+    }
+
+    /// Whether a search lets it end at any step, and not after a length that is set in advance.
+    pub fn has_variable_length(&self) -> bool {
+        self.extent.length().is_some() && self.kind.rules().trials != [Trial::Downtimes]
+    }
+}
+
+impl Setup {
+    /// All that a kind of fault can hit in this run.
+    pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
+        let rules = kind.rules();
+        let kinds = rules.targets.iter().filter(|_| (rules.applies)(&self.params().profile()));
+        kinds.flat_map(|kind| kind.all(self.params().clients, self.servers())).collect()
+    }
+
+    /// Those of them on which a search tries it.
+    pub fn tried_targets(&self, kind: FaultKind) -> Vec<Target> {
+        let mut targets = self.targets(kind);
+        targets.retain(|target| (kind.rules().is_tried)(self, *target));
+        targets
+    }
+}
