@@ -17,6 +17,6 @@ fn main() {
     "service=redlock&work=300&renew=on",
 ])]
 fn report(bencher: Bencher, link: &str) {
-    let setup = Query::parse(link).0.setup();
-    bencher.bench(|| Report::of(divan::black_box(&setup)));
+    let params = Query::parse(link).0.params.settled();
+    bencher.bench(|| Report::of(divan::black_box(&params)));
 }

@@ -4,9 +4,9 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query, ranges};
 use lock_simulator::show::{self, Scene, Theme, file};
-use lock_simulator::sim::{Judge, Outcome, Params, ServiceKind, Setup, Trace, World, limits};
+use lock_simulator::sim::{Judge, Outcome, ServiceKind, Trace, World};
 
 /// The width of the picture, in pixels.
 const WIDTH: f64 = 960.0;
@@ -16,15 +16,15 @@ fn main() {
 }
 
 /// What a search over many runs does: nothing of a run is kept but what came of it.
-fn judge(setup: Setup) -> Outcome {
-    let mut world = World::new(setup);
+fn judge(params: Params) -> Outcome {
+    let mut world = World::new(params.setup());
     let mut judge = Judge::default();
     while world.step(&mut judge) {}
     judge.conclude(world.end())
 }
 
-fn each_run<T>(bencher: Bencher, run: impl Fn(Setup) -> T + Sync) {
-    bencher.counter(ItemsCount::new(1_u32)).bench(|| run(black_box(Setup::default())));
+fn each_run<T>(bencher: Bencher, run: impl Fn(Params) -> T + Sync) {
+    bencher.counter(ItemsCount::new(1_u32)).bench(|| run(black_box(Params::default())));
 }
 
 #[divan::bench]
@@ -34,12 +34,12 @@ fn judged_without_events(bencher: Bencher) {
 
 #[divan::bench]
 fn traced(bencher: Bencher) {
-    each_run(bencher, Trace::of);
+    each_run(bencher, |params| Trace::of(params.setup()));
 }
 
 #[divan::bench]
 fn traced_and_told(bencher: Bencher) {
-    each_run(bencher, |setup| show::words::log(&Trace::of(setup)));
+    each_run(bencher, |params| show::words::log(&Trace::of(params.setup())));
 }
 
 /// What is drawn: the default run, runs with as much in them as a reader is likely to set, and one
@@ -52,7 +52,7 @@ const DRAWN: [&str; 4] = [
 ];
 
 fn scene(link: &str) -> Scene {
-    Scene::new(Query::parse(link).0.setup(), None)
+    Scene::new(Query::parse(link).0.params.settled(), None)
 }
 
 /// The picture as the page lays it out, without painting it.
@@ -74,17 +74,17 @@ fn painted_as_svg(bencher: Bencher, link: &str) {
 fn longest_judged_without_events(bencher: Bencher) {
     let params = Params {
         service: ServiceKind::Redlock,
-        lease: *limits::LEASE.end(),
-        pause: *limits::PAUSE.end(),
-        work: *limits::WORK.end(),
-        clients: *limits::CLIENTS.end(),
-        latency: *limits::LATENCY.start(),
+        lease: *ranges::LEASE.end(),
+        pause: *ranges::PAUSE.end(),
+        work: *ranges::WORK.end(),
+        clients: *ranges::CLIENTS.end(),
+        latency: *ranges::LATENCY.start(),
         nodes: 7,
-        retry: *limits::RETRY.start(),
+        retry: *ranges::RETRY.start(),
         ..Params::default()
     };
-    let setup = Setup::new(params).expect("the setup is possible");
-    bencher.bench(|| judge(black_box(setup)));
+    let given = params.checked().expect("the setup is possible");
+    bencher.bench(|| judge(black_box(given)));
 }
 
 /// Cases from public reports, with runs of up to a day.

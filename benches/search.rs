@@ -10,8 +10,7 @@ use std::hint::black_box;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use lock_simulator::explore::search::{Bounds, Findings, Search};
-use lock_simulator::link::Query;
-use lock_simulator::sim::Setup;
+use lock_simulator::link::{Params, Query};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 fn main() {
@@ -30,14 +29,14 @@ const SEARCHES: [(&str, &str); 8] = [
     ("storage=fencing", "overwritten:2:pause.delay"),
 ];
 
-fn parts((link, bounds): (&str, &str)) -> (Setup, Bounds) {
+fn parts((link, bounds): (&str, &str)) -> (Params, Bounds) {
     let query = Query::parse(&["scenario=custom&", link].concat()).0;
-    (query.setup(), Bounds::read(bounds).expect("these are bounds"))
+    (query.params.settled(), Bounds::read(bounds).expect("these are bounds"))
 }
 
 fn search(of: (&str, &str)) -> Findings {
-    let (setup, bounds) = parts(of);
-    Search::new(&setup, bounds).finish()
+    let (params, bounds) = parts(of);
+    Search::new(&params, bounds).finish()
 }
 
 #[divan::bench(args = SEARCHES)]
@@ -62,8 +61,8 @@ fn states_of_stateright(bencher: Bencher, of: (&str, &str)) {
 #[divan::bench(args = GOES_WRONG)]
 fn first_counterexample(bencher: Bencher, of: (&str, &str)) {
     bencher.bench(|| {
-        let (setup, bounds) = parts(black_box(of));
-        let mut search = Search::new(&setup, bounds);
+        let (params, bounds) = parts(black_box(of));
+        let mut search = Search::new(&params, bounds);
         while search.findings().counterexample.is_none() && search.advance(10) {}
         search.findings().runs
     });
@@ -75,6 +74,6 @@ fn first_counterexample_of_stateright(bencher: Bencher, of: (&str, &str)) {
 }
 
 fn check(of: (&str, &str)) -> Checked {
-    let (setup, bounds) = parts(of);
-    Schedules::new(setup, bounds).check()
+    let (params, bounds) = parts(of);
+    Schedules::new(params, bounds).check()
 }

@@ -6,10 +6,10 @@
 use std::cell::RefCell;
 
 use crate::link::faults::print_fault;
-use crate::link::{Key, Query, schema};
+use crate::link::{Key, Params, Query, ranges, schema};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, SpanKind, Start,
-    Trace, Workload, limits,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start, Trace,
+    WorkloadKind,
 };
 
 /// About how many events the search for one smallest set of causes may simulate.
@@ -76,31 +76,31 @@ impl Cause {
 
     /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
     /// the scenario is written as that scenario.
-    pub fn print(&self, setup: &Setup) -> String {
+    pub fn print(&self, params: &Params) -> String {
         let key = match self {
             Cause::Fault(fault) => return print_fault(fault),
             Cause::Setting(key) => *key,
         };
-        let given = Query::from(*setup.params());
-        let is_implied = (key.get)(&given) != (key.get)(&setup.as_custom().into());
+        let given = Query::from(*params);
+        let is_implied = (key.get)(&given) != (key.get)(&params.as_custom().into());
         let key = if is_implied { &schema::SCENARIO } else { key };
         format!("{}={}", key.name, key.kind.print((key.get)(&given)))
     }
 }
 
-/// Diagnoses a run.
-pub fn diagnose(trace: &Trace) -> Diagnosis {
+/// Diagnoses the run of some settled parameters, whose trace is given.
+pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Property| {
         does_harm(*harm, &trace.outcome)
             && (*harm != Property::LateWrite || class > OutcomeClass::Duplicated)
             && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
-    let reruns = Reruns { setup: &trace.setup, known: RefCell::default() };
+    let reruns = Reruns { params, known: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Property::ALL.iter().copied().filter(is_reported) {
         let causes = causes(trace, harm, &findings, &reruns);
-        let mut conditions = suspects(&trace.setup);
+        let mut conditions = suspects(reruns.params);
         conditions.retain(|it| !causes.contains(it) && !does_harm(harm, &reruns.without(&[*it])));
         if !causes.iter().chain(&conditions).any(Cause::is_fault) {
             conditions.extend(redundant_faults(harm, &reruns));
@@ -113,7 +113,7 @@ pub fn diagnose(trace: &Trace) -> Diagnosis {
 /// Runs a setup without some causes. Every harm asks about each single suspect, so those runs are
 /// made once.
 struct Reruns<'a> {
-    setup: &'a Setup,
+    params: &'a Params,
     known: RefCell<Vec<(Cause, Outcome)>>,
 }
 
@@ -123,7 +123,7 @@ impl Reruns<'_> {
         if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
-        let outcome = Outcome::of(without(self.setup, causes));
+        let outcome = Outcome::of(without(self.params, causes).setup());
         if let [cause] = causes {
             known.push((*cause, outcome.clone()));
         }
@@ -149,9 +149,9 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 }
 
 /// The same run without some faults, and with the defaults of some settings.
-pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
-    let mut query = Query::from(setup.as_custom());
-    let repeats = query.params.workload != Workload::Update;
+pub fn without(params: &Params, causes: &[Cause]) -> Params {
+    let mut query = Query::from(params.as_custom());
+    let repeats = query.params.workload != WorkloadKind::Update;
     query.params.faults =
         query.params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
             true => repeats.then(|| placeholder(fault)),
@@ -162,18 +162,18 @@ pub fn without(setup: &Setup, causes: &[Cause]) -> Setup {
             (key.set)(&mut query, key.default());
         }
     }
-    query.setup()
+    query.params.settled()
 }
 
 /// A fault without any effect, at the end of another one. A job or a leader runs until its last
 /// fault, and a fault must not be blamed just because the run is shorter without it.
 fn placeholder(fault: Fault) -> Fault {
     let start = match fault.start {
-        Start::At(at) => Start::At((at + fault.length()).min(limits::LATEST)),
+        Start::At(at) => Start::At((at + fault.length()).min(ranges::LATEST)),
         Start::After { client, anchor, offset } => Start::After {
             client,
             anchor,
-            offset: (offset + fault.length()).min(*limits::FAULT.end()),
+            offset: (offset + fault.length()).min(*ranges::FAULT.end()),
         },
     };
     Fault::outage(Duration::ZERO).starting(start)
@@ -182,20 +182,20 @@ fn placeholder(fault: Fault) -> Fault {
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier
 /// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
 /// of equally long ones the last in the list.
-pub fn suspects(setup: &Setup) -> Vec<Cause> {
+pub fn suspects(params: &Params) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
     let fixed = [&SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&JOB, &WORK, &RENEW, &LATENCY, &LEASE];
-    let query = Query::from(setup.as_custom());
+    let query = Query::from(params.as_custom());
     let others = KEYS
         .iter()
         .copied()
         .filter(|key| ![&fixed[..], &bugs, &likely].iter().any(|keys| keys.contains(key)));
     let is_changed =
         |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
-    let mut faults = setup.faults().to_vec();
+    let mut faults = params.setup().faults.to_vec();
     faults.sort_by_key(|fault| fault.length());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
@@ -215,7 +215,7 @@ fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> 
                     && worse.iter().all(|finding| !does_harm(finding.harm, &outcome))
             })
     };
-    let suspects = suspects(&trace.setup);
+    let suspects = suspects(reruns.params);
     let mut runs_left = suspects.len() + BUDGET / trace.events.len().max(100);
     let smallest = (1..suspects.len())
         .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
@@ -224,7 +224,7 @@ fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> 
 
 /// The faults that all have to go for a harm to go. Empty if it needs no fault.
 fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
-    let faults: Vec<Cause> = suspects(reruns.setup).into_iter().filter(Cause::is_fault).collect();
+    let faults: Vec<Cause> = suspects(reruns.params).into_iter().filter(Cause::is_fault).collect();
     let cures = |causes: &[Cause]| !does_harm(harm, &reruns.without(causes));
     if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
 }

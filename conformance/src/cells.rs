@@ -1,10 +1,8 @@
 //! Which runs there are: every service, scenario and storage policy, with two lengths of leases.
 
 use lock_simulator::explore::table;
-use lock_simulator::link::Query;
-use lock_simulator::sim::{
-    Duration, Params, Policy, Scenario, ServiceKind, ServiceOption, Workload,
-};
+use lock_simulator::link::{Params, Query, Scenario, ServiceOption};
+use lock_simulator::sim::{Duration, Policy, ServiceKind, WorkloadKind};
 
 use crate::protocol::Service;
 
@@ -72,7 +70,7 @@ pub fn all() -> Vec<Cell> {
             for &storage in Policy::ALL {
                 let params = Params { service, ..Params::default() };
                 if params.allows(storage) {
-                    cells.extend(table::rows(Workload::Update).map(|scenario| Cell {
+                    cells.extend(table::rows(WorkloadKind::Update).map(|scenario| Cell {
                         service,
                         scenario,
                         storage,
@@ -89,7 +87,7 @@ pub fn all() -> Vec<Cell> {
 pub fn sample() -> Vec<Cell> {
     let tells_most = |service| {
         let params = Params { service, ..Params::default() };
-        if params.has_tokens() { Policy::Fencing } else { Policy::Any }
+        if params.profile().has_tokens { Policy::Fencing } else { Policy::Any }
     };
     all()
         .into_iter()
@@ -99,7 +97,7 @@ pub fn sample() -> Vec<Cell> {
 
 #[cfg(test)]
 mod tests {
-    use lock_simulator::sim::{Outcome, Setup};
+    use lock_simulator::sim::Outcome;
 
     use super::*;
 
@@ -114,7 +112,7 @@ mod tests {
         for cell in all() {
             let Cell { service, scenario, storage, .. } = cell;
             let page = Params { service, scenario, storage, ..Params::default() };
-            let page = Outcome::of(Setup::new(page).expect("a possible run"));
+            let page = Outcome::of(page.checked().expect("a possible run").setup());
             let here = Outcome::of(cell.query().setup());
             assert_eq!(
                 (here.stored, here.class()),

@@ -9,8 +9,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use lock_simulator::conformance::ClaimResult;
-use lock_simulator::link::Query;
-use lock_simulator::sim::{ClientId, Event, EventKind, ServiceKind, Setup, SpanKind, Time, Trace};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{ClientId, Event, EventKind, ServiceKind, SpanKind, Time, Trace};
 
 use tokio::time::sleep;
 
@@ -441,14 +441,14 @@ pub async fn try_all(
 /// that they meet their servers in different states.
 async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<String>)> {
     sleep(APART * place).await;
-    let setup = read(query)?;
+    let params = read(query)?;
     let servers = async || {
-        let servers = Servers::start(sandbox, Needs::of(&setup)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&params)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(sandbox, setup, "lock", servers).await;
+    let observed = run::run(sandbox, params, "lock", servers).await;
     let observed = observed.with_context(|| format!("the run of {query} failed"))?;
-    let compared = compare(&crate::compare::model(setup), &observed);
+    let compared = compare(&crate::compare::model(params), &observed);
     Ok((Tried { observed }, compared.complaints()))
 }
 
@@ -457,11 +457,11 @@ async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<S
 /// # Errors
 ///
 /// Names the mistakes, if there are any.
-pub fn read(query: &str) -> Result<Setup> {
+pub fn read(query: &str) -> Result<Params> {
     let (query, notices) = Query::parse(query);
     let notices: Vec<String> = notices.iter().map(ToString::to_string).collect();
     ensure!(notices.is_empty(), "{}", notices.join(" "));
-    Ok(query.setup())
+    Ok(query.params.settled())
 }
 
 #[cfg(test)]
@@ -478,8 +478,8 @@ mod tests {
     fn every_point_is_made_of_runs_of_its_service() {
         for point in CLAIMS.iter().chain(progress::CLAIMS) {
             for query in point.queries {
-                let setup = read(query).expect("a link in order");
-                assert_eq!(setup.params().service, point.service, "{query}");
+                let params = read(query).expect("a link in order");
+                assert_eq!(params.service, point.service, "{query}");
             }
         }
     }

@@ -4,10 +4,11 @@ use std::time::Duration;
 
 use lock_simulator::conformance::{Difference, RunResult};
 use lock_simulator::show::words::{actor_name, stored_name};
-use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Setup, Trace};
+use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
 
 use crate::lengths::{Length, lengths};
 use crate::run::Observed;
+use lock_simulator::link::Params;
 
 /// How two runs compare.
 pub struct Comparison {
@@ -42,14 +43,14 @@ impl Comparison {
 }
 
 /// The model's run, as far as a real run follows it: of a scheduled job, the first period.
-pub fn model(setup: Setup) -> Trace {
-    let mut trace = Trace::of(setup);
+pub fn model(params: Params) -> Trace {
+    let mut trace = Trace::of(params.setup());
     let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
     if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
         trace.events.truncate(index);
         trace.end = trace.events.last().map_or(trace.end, |event| event.at);
         let end =
-            RunEnd { at: trace.end, guarantee: setup.params().guarantee(), ..RunEnd::default() };
+            RunEnd { at: trace.end, guarantee: params.setup().guarantee(), ..RunEnd::default() };
         trace.outcome = Outcome::of_events(&trace.events, end);
     }
     trace
@@ -206,10 +207,10 @@ mod tests {
 
     /// The model's run of a link, as if it had been observed on real servers.
     fn seen(query: &str, tokens: &[u64]) -> Observed {
-        let trace = Trace::of(Query::parse(query).0.setup());
+        let trace = Trace::of(Query::parse(query).0.params.settled().setup());
         let granted = Some(crate::time::real(trace.setup.granted_lease()));
         Observed {
-            tokens: trace.setup.clients().zip(tokens.iter().copied()).collect(),
+            tokens: trace.setup.client_ids().zip(tokens.iter().copied()).collect(),
             trace,
             granted,
             stalls: 0,
@@ -218,7 +219,7 @@ mod tests {
 
     /// What differs between the model's run of one link and the run of another.
     fn differing(model: &str, seen: &Observed) -> Vec<String> {
-        let model = Trace::of(Query::parse(model).0.setup());
+        let model = Trace::of(Query::parse(model).0.params.settled().setup());
         compare(&model, seen).differences.into_iter().map(|difference| difference.what).collect()
     }
 

@@ -125,8 +125,7 @@ fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
     if stretch.kind == Kind::Writing {
         return (SLACK, SLACK);
     }
-    let params = model.setup.params();
-    let expires = match params.profile().protocol {
+    let expires = match model.setup.profile().protocol {
         // Nobody knows when the service looks for leases that are over. Where sessions end
         // together, the run begins at such a time, but a request may just miss the next.
         Protocol::Sessions(rules) if ends_with_a_lease(model, stretch) => {
@@ -138,8 +137,13 @@ fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
         | Protocol::Connection(_) => Duration::ZERO,
     };
     // A client that asks again and again may be late by one such interval.
-    let polls =
-        if was_refused(model, stretch) { real(params.retry) * 5 / 4 } else { Duration::ZERO };
+    let polls = match model.setup.profile().protocol {
+        Protocol::Keys(rules) if was_refused(model, stretch) => real(rules.polling.retry) * 5 / 4,
+        Protocol::Keys(_)
+        | Protocol::Sessions(_)
+        | Protocol::Record(_)
+        | Protocol::Connection(_) => Duration::ZERO,
+    };
     let (sooner, later) = election(model, stretch);
     (expires + polls + sooner + SLACK, expires + polls + later + SLACK)
 }
@@ -171,9 +175,9 @@ fn was_refused(model: &Trace, stretch: &Interval) -> bool {
 fn election(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
     let lost = model.events.iter().find(|event| event.kind == EventKind::LeaderLost);
     let fails_over = |fault: &lock_simulator::sim::Fault| fault.kind == FaultKind::Failover;
-    let matters = model.setup.faults().iter().any(fails_over)
+    let matters = model.setup.faults.iter().any(fails_over)
         && lost.is_some_and(|event| event.at <= stretch.to);
-    let (sooner, later) = match model.setup.params().service {
+    let (sooner, later) = match model.setup.service.kind() {
         _ if !matters => (0, 0),
         ServiceKind::ZooKeeper => (1, 0),
         ServiceKind::Etcd => (0, 2),
@@ -196,7 +200,7 @@ mod tests {
 
     /// The tolerances of the model's own lengths, in milliseconds.
     fn tolerances(query: &str) -> Vec<(String, u128, u128)> {
-        let model = Trace::of(Query::parse(query).0.setup());
+        let model = Trace::of(Query::parse(query).0.params.settled().setup());
         let lengths = lengths(&model, &model);
         assert!(lengths.iter().all(Length::agrees), "a run does not agree with itself");
         let millis = |length: &Length| {
@@ -230,7 +234,7 @@ mod tests {
     #[test]
     fn a_length_that_only_one_run_has_does_not_agree() {
         let [model, real] = ["scenario=crash", "scenario=normal"]
-            .map(|query| Trace::of(Query::parse(query).0.setup()));
+            .map(|query| Trace::of(Query::parse(query).0.params.settled().setup()));
         let lengths = lengths(&model, &real);
         let writing = lengths.iter().find(|length| length.what == "A is writing");
         assert!(writing.is_some_and(|length| !length.agrees()));

@@ -130,7 +130,7 @@ fn save(results: &Results) -> Result<()> {
 }
 
 async fn repeat(query: &str, times: u32) -> Result<()> {
-    let query = Query { params: *claims::read(query)?.params(), ..Query::default() };
+    let query = Query { params: claims::read(query)?, ..Query::default() };
     let Tally { runs, outcome, timing } =
         Tally::of(&matrix::run_all(&Sandbox::new()?, &[query], times).await);
     println!("Of {runs} runs, {outcome} have the model's outcome, and {timing} its timing.");
@@ -175,15 +175,15 @@ fn complain(results: &Results) -> Result<()> {
 
 /// Runs one link, and compares it with the model.
 async fn one(query: &str) -> Result<()> {
-    let setup = claims::read(query)?;
+    let params = claims::read(query)?;
     let sandbox = Sandbox::new()?;
     let servers = async || {
-        let servers = Servers::start(&sandbox, Needs::of(&setup)).await?;
+        let servers = Servers::start(&sandbox, Needs::of(&params)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(&sandbox, setup, "lock", servers).await?;
+    let observed = run::run(&sandbox, params, "lock", servers).await?;
     println!("{}", words::log_text(&observed.trace).trim_end());
-    let complaints = compare::compare(&compare::model(setup), &observed).complaints();
+    let complaints = compare::compare(&compare::model(params), &observed).complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));
     }
@@ -206,7 +206,7 @@ mod tests {
         let cells = cells::all();
         assert_eq!(results.cells.len(), cells.len());
         for (kept, cell) in results.cells.iter().zip(cells) {
-            let model = compare::model(cell.query().setup());
+            let model = compare::model(cell.query().params.settled());
             let outcome = &model.outcome;
             assert_eq!(kept.query, cell.query().print());
             assert_eq!(

@@ -32,7 +32,7 @@ pub async fn run_all(sandbox: &Sandbox, cells: &[Query], repeat: u32) -> Vec<Cel
             && let Some((place, round)) = waiting.pop_front()
         {
             let cell = cells[place];
-            let needs = Needs::of(&cell.setup());
+            let needs = Needs::of(&cell.params.settled());
             let known = shared.iter().find(|(known, _)| *known == needs && needs.can_be_shared());
             let servers = known.map(|(_, servers)| servers.clone()).unwrap_or_default();
             if known.is_none() && needs.can_be_shared() {
@@ -65,23 +65,23 @@ async fn one(
     servers: &OnceCell<Shared>,
     name: &str,
 ) -> Result<Comparison> {
-    let setup = cell.setup();
+    let params = cell.params.settled();
     let start = async || {
-        let servers = Servers::start(sandbox, Needs::of(&setup)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&params)).await?;
         anyhow::Ok(Shared::new(servers.into()))
     };
-    let shared = Needs::of(&setup).can_be_shared();
+    let shared = Needs::of(&params).can_be_shared();
     let servers = async || match shared {
         true => servers.get_or_try_init(start).await.cloned(),
         false => start().await,
     };
-    let observed = run::run(sandbox, setup, name, servers).await?;
-    Ok(compare(&crate::compare::model(setup), &observed))
+    let observed = run::run(sandbox, params, name, servers).await?;
+    Ok(compare(&crate::compare::model(params), &observed))
 }
 
 /// The result of a cell without any run.
 fn begin(query: Query) -> CellResult {
-    let model = Trace::of(query.setup()).outcome;
+    let model = Trace::of(query.params.settled().setup()).outcome;
     CellResult {
         service: query.params.service.word().into(),
         scenario: query.params.scenario.word().into(),

@@ -10,8 +10,7 @@ use super::lazy::{Chunk, load, show};
 use super::live::Live;
 use super::own_lock::OwnLock;
 use super::page::{Change, Page};
-use crate::link::{Inquiry, Query, ThemeChoice, View};
-use crate::sim::Params;
+use crate::link::{Inquiry, Params, Query, ThemeChoice, View};
 
 /// The places that parts of the program take over, by their ids.
 const PLACES: [(&str, Chunk); 3] =

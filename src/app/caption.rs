@@ -6,10 +6,10 @@ use leptos::prelude::*;
 
 use super::page::{Change, Page};
 use super::{browser, handles, lesson};
-use crate::link::View;
+use crate::link::{Params, View};
 use crate::show::phrases::seconds;
 use crate::show::{Action, Answer, Beat, Place, Question};
-use crate::sim::{Params, Policy, Time};
+use crate::sim::{Policy, Time};
 
 /// Where the whole page is, from a figure.
 const WHOLE_PAGE: &str = "../?";

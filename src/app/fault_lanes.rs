@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use super::browser;
 use super::faults::Editor;
 use super::page::{Change, Page, Panel};
-use crate::link::schema;
+use crate::link::{ranges, schema};
 use crate::show::phrases::seconds;
 use crate::show::{Lane, Picture};
-use crate::sim::{Duration, Extent, Node, ServerId, Time, limits};
+use crate::sim::{Duration, Extent, Node, ServerId, Time};
 use crate::tools::editor::{Sentence, Word, nearest, pressed, slide, victim_name, what_happens};
 
 /// The steps in which faults are moved in the picture.
@@ -25,7 +25,7 @@ pub fn InPicture(editor: Editor, count: Memo<usize>) -> impl IntoView {
         page.panel.get() == Some(Panel::Faults) && page.player.now.get().after.is_none()
     });
     let lanes = Memo::new(move |_| {
-        let clients = times.with(|times| times.setup().clients().collect::<Vec<_>>());
+        let clients = times.with(|times| times.setup().setup().client_ids().collect::<Vec<_>>());
         let clients = clients.into_iter().map(Node::Client);
         clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
     });
@@ -85,7 +85,7 @@ fn take(page: Page, event: &web_sys::PointerEvent) {
 }
 
 fn tenth(time: Duration) -> Duration {
-    nearest(time, STEP, &limits::FAULT)
+    nearest(time, STEP, &ranges::FAULT)
 }
 
 /// A lane that can be pressed where a fault should begin. Keys have the button below the picture.
@@ -222,13 +222,13 @@ fn End(editor: Editor, place: usize, is_end: bool) -> impl IntoView {
     };
     let press = move |event: web_sys::KeyboardEvent| {
         let steps = [STEP, STEP * 10];
-        if let Some(to) = slide(&event.key(), untrack(value), steps, &limits::FAULT) {
+        if let Some(to) = slide(&event.key(), untrack(value), steps, &ranges::FAULT) {
             event.prevent_default();
             event.stop_propagation();
             set(to);
         }
     };
-    let (_, most) = limits::FAULT.into_inner();
+    let (_, most) = ranges::FAULT.into_inner();
     view! {
         <button
             class="pull"

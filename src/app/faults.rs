@@ -6,8 +6,8 @@ use super::browser;
 use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
 use crate::explore::search::Bounds;
-use crate::link::{Kind, Value, faults};
-use crate::sim::{Duration, Extent, Fault, Node, Params, Time, limits};
+use crate::link::{Kind, Params, Value, faults, ranges};
+use crate::sim::{Duration, Extent, Fault, Node, Time};
 use crate::tools::editor::{
     FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victim_name, victims,
     what_happens,
@@ -64,7 +64,7 @@ pub fn Faults(
     };
     let times = Memo::new(move |before: Option<&FaultTimes>| match before {
         Some(before) if page.panel.get() != Some(Panel::Faults) => before.clone(),
-        Some(_) | None => limited(FaultTimes::of(page.query.get().setup())),
+        Some(_) | None => limited(FaultTimes::of(page.query.get().params.settled())),
     });
     // Faults are shown in the whole picture.
     Effect::new(move || {
@@ -125,8 +125,8 @@ fn Row(editor: Editor, place: usize) -> impl IntoView {
         None => Vec::new(),
     };
     let lengths = move || match said.get() {
-        Some(Sentence { extent: Extent::By(_), .. }) => limits::JUMP,
-        Some(_) | None => limits::FAULT,
+        Some(Sentence { extent: Extent::By(_), .. }) => ranges::JUMP,
+        Some(_) | None => ranges::FAULT,
     };
     let length = move || said.get().and_then(|said| said.extent.amount());
     let joint = move || match said.get().map(|said| said.extent) {
@@ -207,7 +207,7 @@ fn Beginning(editor: Editor, place: usize, said: Memo<Option<Sentence>>) -> impl
                 editor
                 label="When, in seconds"
                 value=Signal::derive(move || said.get()?.at.map(|at| at.since(Time::ZERO)))
-                range=|| (Duration::ZERO, limits::LATEST.since(Time::ZERO))
+                range=|| (Duration::ZERO, ranges::LATEST.since(Time::ZERO))
                 enter=move |at| editor.reword(Change::Step, place, Word::At(Time::ZERO + at))
             />
         </span>
@@ -255,11 +255,11 @@ fn Seconds(
     let printed = move || {
         value
             .get()
-            .map(|it| Kind::Seconds(limits::FAULT).print(Value::Length(it)))
+            .map(|it| Kind::Seconds(ranges::FAULT).print(Value::Length(it)))
             .unwrap_or_default()
     };
     let unit =
-        move || Kind::Seconds(limits::FAULT).unit(Value::Length(value.get().unwrap_or_default()));
+        move || Kind::Seconds(ranges::FAULT).unit(Value::Length(value.get().unwrap_or_default()));
     let change = move |input: web_sys::HtmlInputElement| {
         let (least, most) = range();
         match Kind::Seconds(least..=most).parse_typed(&input.value()) {

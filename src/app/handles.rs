@@ -4,9 +4,9 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::link::schema;
+use crate::link::{Params, ranges, schema};
 use crate::show::{self, Grip, HandleKind, Held};
-use crate::sim::{Duration, Params, limits};
+use crate::sim::Duration;
 use crate::tools::editor::{nearest, slide};
 
 /// By how much a key changes the lease.
@@ -106,8 +106,8 @@ fn grip(page: Page, kind: HandleKind) -> Option<Grip> {
 /// The least and the greatest length, and the step between two.
 fn range(kind: HandleKind) -> (Duration, Duration, Duration) {
     let (range, step) = match kind {
-        HandleKind::Lease => (limits::LEASE, LEASE_STEP),
-        HandleKind::Pause => (limits::PAUSE, PAUSE_STEP),
+        HandleKind::Lease => (ranges::LEASE, LEASE_STEP),
+        HandleKind::Pause => (ranges::PAUSE, PAUSE_STEP),
     };
     (*range.start(), *range.end(), step)
 }

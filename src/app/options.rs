@@ -6,10 +6,9 @@ use leptos::prelude::*;
 use super::page::{Change, Page};
 use super::sentence::{FieldError, read};
 use crate::link::schema::{self, Key};
-use crate::link::{KEYS, Kind, Query};
+use crate::link::{KEYS, Kind, Params, Query};
 use crate::show::words::settings;
 use crate::show::words::{list, renewal_meaning, service_name};
-use crate::sim::Params;
 
 /// What has a place in the sentence above the picture.
 static IN_SENTENCE: [&Key; 7] = [

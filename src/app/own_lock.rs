@@ -6,10 +6,10 @@ use leptos::prelude::*;
 use super::page::{Change, Page};
 use super::sentence::{Choice, FieldError, Length, Words, checks};
 use crate::link::library::{Field, LIBRARIES, Library, Unit, refusal};
-use crate::link::{Key, schema};
+use crate::link::{Key, Params, Scenario, schema};
 use crate::show::scenarios::with_service;
 use crate::show::words::{receiver_name, service_name};
-use crate::sim::{ClientId, Job, Params, Scenario, ServiceKind, Workload};
+use crate::sim::{ClientId, Renewing, ServiceKind, WorkloadKind};
 
 /// The reader's library or service, its settings, and what it has to survive.
 #[component]
@@ -38,7 +38,7 @@ pub fn OwnLock(page: Page) -> impl IntoView {
                 " " <Choice page key=&schema::SCENARIO label="What my lock must survive" words=troubles /> " "
                 <span class="w"><Length page key=&schema::PAUSE label="My longest freeze, outage or delay, in seconds" />"."</span>
             </Show>
-            {move || format!(" My {} ", receiver_name(&page.query.get().params))}
+            {move || format!(" My {} ", receiver_name(page.query.get().params.workload))}
             <span class="w">"checks " <Choice page key=&schema::STORAGE label="My storage’s check" words=checks /> "."</span>
         </p>
     }
@@ -51,7 +51,7 @@ fn matters(page: Page, key: &'static Key) -> impl Fn() -> bool {
 fn troubles(params: &Params) -> Words {
     // The limits read the length of most scenarios as that of a freeze.
     let freeze = if params.is_pause_freeze() { params.scenario } else { Scenario::Pause };
-    let has_timers = params.workload == Workload::Cron || params.scenario == Scenario::Late;
+    let has_timers = params.workload == WorkloadKind::Cron || params.scenario == Scenario::Late;
     let all =
         [(freeze, "My client can freeze for"), (Scenario::Outage, "The service can be away for")];
     let all =
@@ -62,7 +62,7 @@ fn troubles(params: &Params) -> Words {
 /// The rule by which the library would refuse the settings, for as long as they break it.
 #[component]
 pub fn Refusal(page: Page) -> impl IntoView {
-    let rule = Memo::new(move |_| refusal(page.query.get().setup().params()));
+    let rule = Memo::new(move |_| refusal(&page.query.get().params.settled()));
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
     }
@@ -101,11 +101,12 @@ fn LibraryOrService(page: Page) -> impl IntoView {
 /// The rest of the first sentence, for a bare service.
 #[component]
 fn ServiceSettings(page: Page) -> impl IntoView {
-    let renewal = move || match page.query.get().setup().job(ClientId::A) {
-        Job { renew: false, .. } => " I do not renew it.",
-        Job { blocks_on_write: true, .. } => " I renew it until I write.",
-        Job { .. } => " I renew it.",
-    };
+    let renewal =
+        move || match page.query.get().params.settled().setup().clients[ClientId::A].renewing {
+            Renewing::Never => " I do not renew it.",
+            Renewing::UntilWrite => " I renew it until I write.",
+            Renewing::Always => " I renew it.",
+        };
     let pools = |_: &Params| {
         vec![
             ("session", "no pool, or session pooling".into(), true),

@@ -6,12 +6,12 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::player::Player;
-use crate::link::{Chain, Query, Quiz, Subject, View};
+use crate::link::{Chain, Params, Query, Quiz, Subject, View};
 use crate::show::words::why_unavailable;
 use crate::show::{
     Answer, Held, Moment, Picture, Place, Question, Run, Scene, Shown, TimeAxis, Verdict, lesson,
 };
-use crate::sim::{Duration, Params, Time};
+use crate::sim::{Duration, Time};
 
 /// The width of the picture until it is measured, in pixels.
 const FIRST_WIDTH: f64 = 1_080.0;
@@ -128,13 +128,13 @@ impl Page {
             let query = attack.get().map_or_else(|| query.get(), Query::from);
             // The other run could give the answer to a question away.
             let other = query.other().filter(|_| query.view.quiz.is_none());
-            (query.setup(), other.map(|other| other.setup()))
+            (query.params.settled(), other.map(|other| other.params.settled()))
         });
         let scene = derived(move |before| {
-            let ((setup, other), before) = (setups.get(), before.map(Arc::as_ref));
+            let ((params, other), before) = (setups.get(), before.map(Arc::as_ref));
             // A slide enlarges the low picture of a figure.
             let place = if is_presented.get() { Place::Embedded } else { place };
-            Scene { other: other.map(Run::of), place, ..Scene::new(setup, before) }
+            Scene { other: other.map(Run::of), place, ..Scene::new(params, before) }
         });
         let width = RwSignal::new(FIRST_WIDTH);
         let holds_axis = RwSignal::new(false);
@@ -178,7 +178,7 @@ impl Page {
             asked,
             attack,
             is_presented,
-            stop: Memo::new(move |_| lesson::position(setups.get().0.params())),
+            stop: Memo::new(move |_| lesson::position(&setups.get().0)),
             axis,
             sight,
             adjusted: StoredValue::new(None),

@@ -6,9 +6,9 @@ use wasm_bindgen::JsCast as _;
 use super::lazy::{Chunk, Lazy};
 use super::page::{Page, Panel};
 use super::{browser, compare, options, present};
-use crate::link::schema;
+use crate::link::{Params, schema};
 use crate::show::{self, Place};
-use crate::sim::{Params, Time};
+use crate::sim::Time;
 
 /// The steps as they are in the page before the program runs.
 #[derive(Clone, Default)]

@@ -5,13 +5,13 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::link::{Key, Query, schema};
+use crate::link::{Key, Params, Query, policies, schema};
 use crate::show::phrases::{before_length, besides_work, happens, seconds, then};
 use crate::show::scenarios::{Entry, with_service};
 use crate::show::words::{
     policy_name, receiver_name, service_name, why_unavailable, workload_name,
 };
-use crate::sim::{Params, Policy, ServiceKind, Workload};
+use crate::sim::{Policy, ServiceKind, WorkloadKind};
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
 /// readers change more.
@@ -35,8 +35,8 @@ fn Short(page: Page) -> impl IntoView {
     view! {
         <p class="tale">
             <span class="roomy">"Client "</span>
-            {move || if page.query.get().params.has_lease() { "A has a lease of " } else { "A has the lock" }}
-            <span class="w" hidden=move || !page.query.get().params.has_lease()><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            {move || if page.query.get().params.profile().has_lease() { "A has a lease of " } else { "A has the lock" }}
+            <span class="w" hidden=move || !page.query.get().params.profile().has_lease()><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
@@ -58,14 +58,14 @@ fn Whole(page: Page) -> impl IntoView {
     // A line can break after a list, so the full stop has to be tied to it.
     let ends_with_scenario = move || {
         let params = page.query.get().params;
-        !has_length() && !params.has_lease() && besides_work(&params).is_empty()
+        !has_length() && !params.profile().has_lease() && besides_work(&params).is_empty()
     };
     // Some services round it.
     let granted = move || {
-        let setup = page.query.get().setup();
-        let (params, granted) = (setup.params(), setup.granted_lease());
-        let receiver = receiver_name(params);
-        match !params.has_lease() || granted == page.query.get().params.lease {
+        let given = page.query.get().params.settled();
+        let (params, granted) = (&given, given.setup().granted_lease());
+        let receiver = receiver_name(params.workload);
+        match !params.profile().has_lease() || granted == page.query.get().params.lease {
             true if ends_with_scenario() => format!(" The {receiver} "),
             true => format!(". The {receiver} "),
             false => {
@@ -75,7 +75,7 @@ fn Whole(page: Page) -> impl IntoView {
         }
     };
     view! {
-        <p class="tale" class:scheduled=move || workload.get() == Workload::Cron>
+        <p class="tale" class:scheduled=move || workload.get() == WorkloadKind::Cron>
             "With "
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "
@@ -85,7 +85,7 @@ fn Whole(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params)}
-            <span hidden=move || !page.query.get().params.has_lease()>
+            <span hidden=move || !page.query.get().params.profile().has_lease()>
                 " on a "
                 <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
                 " of "
@@ -111,15 +111,15 @@ fn services(_: &Params) -> Words {
 }
 
 /// What the clients do, unless it is one update.
-fn workload_words(page: Page, workload: Workload) -> impl IntoView {
+fn workload_words(page: Page, workload: WorkloadKind) -> impl IntoView {
     match workload {
-        Workload::Update => None,
-        Workload::Cron => Some(Either::Left(view! {
+        WorkloadKind::Update => None,
+        WorkloadKind::Cron => Some(Either::Left(view! {
             "a job is due every "
             <span class="w"><Length page key=&schema::EVERY label="How often the job is due, in seconds" />","</span>
             " and "
         })),
-        Workload::Leader => Some(Either::Right("one client leads, and ")),
+        WorkloadKind::Leader => Some(Either::Right("one client leads, and ")),
     }
 }
 
@@ -140,13 +140,13 @@ fn Scenarios(page: Page) -> impl IntoView {
         let is_chosen = move || present.get() == entry;
         view! { <option value=entry.word() selected=is_chosen prop:selected=is_chosen>{name(entry)}</option> }
     };
-    let group = move |&workload: &Workload| {
+    let group = move |&workload: &WorkloadKind| {
         let options = move || Entry::group(workload, present.get()).map(option).collect_view();
         view! { <optgroup label=workload_name(workload)>{options}</optgroup> }
     };
     Either::Right(view! {
         <select data-id="What happens" aria-label="What happens" disabled=move || page.question().is_some() on:change:target=move |event| choose(event.target().value())>
-            {Workload::ALL.iter().map(group).collect_view()}
+            {WorkloadKind::ALL.iter().map(group).collect_view()}
         </select>
     })
 }
@@ -163,7 +163,7 @@ pub fn checks(params: &Params) -> Words {
         let name = policy_name(policy).to_string() + if is_possible { "" } else { &none };
         (policy.word(), name, is_possible)
     };
-    params.workload.policies().iter().map(check).collect()
+    policies(params.workload).iter().map(check).collect()
 }
 
 /// The words that one can choose from: how a link writes them, how the sentence does, and whether

@@ -5,9 +5,10 @@ use leptos::prelude::*;
 use super::browser;
 use super::page::Page;
 use crate::explore::table::{best_check, check_word, column, has_usual_lengths, rows, settings};
+use crate::link::{Params, Scenario};
 use crate::show::phrases::seconds;
 use crate::show::words::{capital, class_meaning, class_name, scenario_name, service_name};
-use crate::sim::{Outcome, OutcomeClass, Params, Policy, Scenario, ServiceKind};
+use crate::sim::{Outcome, OutcomeClass, Policy, ServiceKind};
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [

@@ -42,14 +42,13 @@ impl File {
     /// Makes the file. Its error says why there is none.
     async fn make(self, page: Page, link: &str) -> Result<Blob, &'static str> {
         let (scene, query) = (page.scene.get_untracked(), page.query.get_untracked());
-        let trace = &scene.run.trace;
         let (text, kind) = match self {
             File::Png => return png(&show::plain(&scene, None)).await,
             File::Svg => (show::file(&show::plain(&scene, None), Theme::Light), "image/svg+xml"),
             File::Poster => {
                 (show::file(&show::poster(&scene, link), Theme::Light), "image/svg+xml")
             }
-            File::Json => (export::json(trace, &query.print()), "application/json"),
+            File::Json => (export::json(&scene.run, &query.print()), "application/json"),
             File::Log => (export::log(&query, link), "text/plain;charset=utf-8"),
         };
         blob(text.as_bytes(), kind)

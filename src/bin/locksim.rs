@@ -144,7 +144,7 @@ fn parse_link(link: &str) -> Result<Query, String> {
         Some(_) | None => link,
     };
     let (query, notices) = Query::parse(text);
-    if let Some(rule) = library::refusal(query.setup().params()) {
+    if let Some(rule) = library::refusal(&query.params.settled()) {
         eprintln!("notice: {rule}");
     }
     let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
@@ -172,7 +172,7 @@ fn run(query: &Query, format: RunFormat) -> Output {
             let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
             text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
-        RunFormat::Json => text_line(&export::json(&run.trace, &query.print())),
+        RunFormat::Json => text_line(&export::json(run, &query.print())),
         RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("a terminal cannot show this format. Add `> FILE`.".into())
@@ -206,7 +206,7 @@ fn plain(text: &str) -> String {
 }
 
 fn limits(query: &Query, format: Format) -> String {
-    let report = Report::with_library(&query.setup(), query.library());
+    let report = Report::with_library(&query.params.settled(), query.library());
     let link = |params| Query::from(params).print();
     match format {
         Format::Text => {
@@ -247,12 +247,12 @@ fn limits(query: &Query, format: Format) -> String {
 }
 
 fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String {
-    let setup = query.setup();
+    let params = query.params.settled();
     let start = Instant::now();
-    let found = finish_with_progress(Search::new(&setup, bounds).with_budget(budget));
+    let found = finish_with_progress(Search::new(&params, bounds).with_budget(budget));
     match format {
         Format::Text => {
-            let summary = SearchSummary::new(&setup, &bounds, &found);
+            let summary = SearchSummary::new(&params, &bounds, &found);
             let last =
                 found.query().map_or(summary.bounds, |query| format!("locksim run '{query}'"));
             plain(&format!(
@@ -271,7 +271,7 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),
-                "bounds": Scope::new(&setup, bounds).in_words(),
+                "bounds": Scope::new(&params, bounds).in_words(),
                 "counterexample": found.query(),
             });
             format!("{json:#}")

@@ -9,17 +9,18 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::sim::{Duration, EventKind, Params, Setup, Trace, Workload};
+use crate::link::Params;
+use crate::sim::{Duration, EventKind, Trace, WorkloadKind};
 
 /// How many of the model's runs a real one is compared with, where chance plays a part.
 pub const SEEDS: u32 = 1_000;
 
 /// How far a real time may lie outside the model's times. It was fixed before the first run.
-pub fn tolerance(workload: Workload) -> Duration {
+pub fn tolerance(workload: WorkloadKind) -> Duration {
     match workload {
-        Workload::Update | Workload::Cron => Duration::from_millis(500),
+        WorkloadKind::Update | WorkloadKind::Cron => Duration::from_millis(500),
         // A leader writes only twice a second, and its renewals drift.
-        Workload::Leader => Duration::from_secs(1),
+        WorkloadKind::Leader => Duration::from_secs(1),
     }
 }
 
@@ -111,7 +112,7 @@ pub struct Timeline(BTreeMap<char, BTreeMap<Action, u64>>);
 
 impl Timeline {
     /// Sums up a log that is in order of time. This serves real runs and the model's alike.
-    pub fn of(workload: Workload, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
+    pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
         let (mut timeline, mut holder) = (Timeline::default(), None);
         for (at, (client, action)) in log {
             let times = timeline.0.entry(client).or_default();
@@ -120,7 +121,7 @@ impl Timeline {
             }
             if action == Action::Writes && holder != Some(client) {
                 times.insert(Action::WritesLate, at);
-            } else if action != Action::Writes || workload != Workload::Leader {
+            } else if action != Action::Writes || workload != WorkloadKind::Leader {
                 // A leader's first write would only tell how long its program takes to warm up.
                 times.entry(action).or_insert(at);
             }
@@ -128,8 +129,8 @@ impl Timeline {
         timeline
     }
 
-    fn of_model(setup: Setup, seconds: u64) -> Timeline {
-        let log = Trace::of(setup).events.into_iter().filter_map(|event| {
+    fn of_model(params: Params, seconds: u64) -> Timeline {
+        let log = Trace::of(params.setup()).events.into_iter().filter_map(|event| {
             let (client, action) = match event.kind {
                 EventKind::Skipped { .. } => (event.client()?, Action::Skips),
                 EventKind::Acquired { .. } => (event.client()?, Action::Acquires),
@@ -142,7 +143,7 @@ impl Timeline {
             };
             Some((event.at.as_micros() / 1_000, (client.letter(), action)))
         });
-        Timeline::of(setup.params().workload, log.take_while(|(at, _)| *at < seconds * 1_000))
+        Timeline::of(params.workload, log.take_while(|(at, _)| *at < seconds * 1_000))
     }
 
     /// When this happened, in milliseconds.
@@ -166,11 +167,10 @@ pub struct Prediction {
 
 impl Prediction {
     /// Runs the first `seconds` of a setup, with every seed.
-    pub fn of(setup: &Setup, seconds: u64) -> Prediction {
-        let params = *setup.params();
-        let timelines = (0..if params.is_random() { SEEDS } else { 1 })
-            .filter_map(|seed| Setup::new(Params { seed, ..params }).ok())
-            .map(|setup| Timeline::of_model(setup, seconds));
+    pub fn of(params: &Params, seconds: u64) -> Prediction {
+        let timelines = (0..if params.setup().is_random() { SEEDS } else { 1 })
+            .filter_map(|seed| Params { seed, ..*params }.checked())
+            .map(|params| Timeline::of_model(params, seconds));
         Prediction { timelines: timelines.collect(), tolerance: tolerance(params.workload) }
     }
 

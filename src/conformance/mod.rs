@@ -8,7 +8,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::sim::{Policy, Scenario, ServiceKind};
+use crate::link::Scenario;
+use crate::sim::{Policy, ServiceKind};
 
 /// All results of a comparison.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

@@ -3,11 +3,11 @@
 use super::{Exercise, Goal};
 use crate::explore::limits::{ASSUMPTIONS, Report, worst_freeze};
 use crate::explore::search::{Bounds, Search, SearchAnswer, SearchSummary, runs};
-use crate::link::Query;
+use crate::link::{Params, Query};
 use crate::show::phrases::seconds;
 use crate::show::words::{capital, property_clause};
 use crate::show::{Run, verdict};
-use crate::sim::{FaultList, Params, Property, Setup};
+use crate::sim::{FaultList, Property};
 
 /// The result of an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -40,7 +40,7 @@ pub enum Grading {
         /// The goal of the exercise.
         goal: Goal,
         /// The run that faults are added to.
-        setup: Box<Setup>,
+        params: Box<Params>,
         /// The search.
         search: Box<Search>,
     },
@@ -53,20 +53,20 @@ impl Grading {
         if let Some(rule) = exercise.broken_rule(&answer) {
             return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
         }
-        let setup = answer.setup();
-        let search = |setup: Setup, bounds| Grading::Searching {
+        let params = answer.params.settled();
+        let search = |params: Params, bounds| Grading::Searching {
             goal,
-            search: Search::new(&setup, bounds).into(),
-            setup: setup.into(),
+            search: Search::new(&params, bounds).into(),
+            params: params.into(),
         };
         match goal {
             Goal::Break(bounds) if answer.view.impossible => {
                 let faults = FaultList::default();
-                search(Query::from(Params { faults, ..setup.as_custom() }).setup(), bounds)
+                search((Params { faults, ..params.as_custom() }).settled(), bounds)
             }
-            Goal::Break(bounds) => Grading::Done(of_attack(setup, bounds).into()),
-            Goal::Defend(bounds) => search(setup, bounds),
-            Goal::ShortestLease => Grading::Done(of_lease(&setup).into()),
+            Goal::Break(bounds) => Grading::Done(of_attack(params, bounds).into()),
+            Goal::Defend(bounds) => search(params, bounds),
+            Goal::ShortestLease => Grading::Done(of_lease(&params).into()),
         }
     }
 
@@ -74,11 +74,11 @@ impl Grading {
     pub fn advance(&mut self, steps: u64) -> bool {
         match self {
             Grading::Done(_) => false,
-            Grading::Searching { goal, setup, search } => {
+            Grading::Searching { goal, params, search } => {
                 if search.advance(steps) {
                     return true;
                 }
-                *self = Grading::Done(of_search(*goal, setup, search).into());
+                *self = Grading::Done(of_search(*goal, params, search).into());
                 false
             }
         }
@@ -107,8 +107,8 @@ impl Grading {
     }
 }
 
-fn of_attack(setup: Setup, Bounds { property, .. }: Bounds) -> Grade {
-    let run = Run::of(setup);
+fn of_attack(params: Params, Bounds { property, .. }: Bounds) -> Grade {
+    let run = Run::of(params);
     let (is_solved, verdict) = (property.is_in(&run.trace.outcome), verdict(&run));
     if property != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason);
@@ -119,9 +119,9 @@ fn of_attack(setup: Setup, Bounds { property, .. }: Bounds) -> Grade {
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
 }
 
-fn of_search(goal: Goal, setup: &Setup, search: &Search) -> Grade {
+fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
     let found = search.findings();
-    let summary = SearchSummary::new(setup, &search.bounds(), &found);
+    let summary = SearchSummary::new(params, &search.bounds(), &found);
     let is_claim = matches!(goal, Goal::Break(_));
     if found.answer() == SearchAnswer::No {
         let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
@@ -135,7 +135,7 @@ fn of_search(goal: Goal, setup: &Setup, search: &Search) -> Grade {
             Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
         }
         Some(attack) => {
-            let verdict = verdict(&Run::of(Query::from(attack).setup()));
+            let verdict = verdict(&Run::of((attack).settled()));
             let reason = format!("{} {}", verdict.title, verdict.reason);
             Grade {
                 attack: Some(attack),
@@ -146,8 +146,8 @@ fn of_search(goal: Goal, setup: &Setup, search: &Search) -> Grade {
     }
 }
 
-fn of_lease(setup: &Setup) -> Grade {
-    let report = Report::of(setup);
+fn of_lease(params: &Params) -> Grade {
+    let report = Report::of(params);
     let (lease, freeze) = (seconds(report.own.lease), seconds(report.freeze));
     let holds =
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
@@ -165,5 +165,5 @@ fn of_lease(setup: &Setup) -> Grade {
             ..Grade::new(true, "No shorter lease holds.", holds)
         }
     };
-    Grade { attack: Some(worst_freeze(setup)), ..grade }
+    Grade { attack: Some(worst_freeze(params)), ..grade }
 }

@@ -10,10 +10,10 @@ pub use exercises::EXERCISES;
 pub use grading::{Grade, Grading};
 
 use crate::explore::search::Bounds;
-use crate::link::{KEYS, Key, Query, faults, schema};
+use crate::link::{KEYS, Key, Params, Query, faults, schema};
 use crate::show::phrases::number;
 use crate::show::words::list;
-use crate::sim::{ClientId, Params};
+use crate::sim::ClientId;
 
 /// One task.
 #[derive(PartialEq, Debug)]
@@ -76,12 +76,14 @@ impl Exercise {
 
     /// Why a link is no answer, if it changes something that is locked.
     pub fn broken_rule(&self, answer: &Query) -> Option<String> {
-        let (start, setup) = (Query::parse(self.start).0.setup(), answer.setup());
+        let (start, params) =
+            (Query::parse(self.start).0.params.settled(), answer.params.settled());
         // A scenario is only a short way to write faults.
-        let [locked, given] = [start, setup].map(|it| Query::from(it.as_custom()));
+        let [locked, given] = [start, params].map(|it| Query::from(it.as_custom()));
         let is_free = |key: &'static Key| {
             self.keys.contains(&key)
-                || *key == schema::JOB && start.job(ClientId::A) == setup.job(ClientId::A)
+                || *key == schema::JOB
+                    && start.setup().clients[ClientId::A] == params.setup().clients[ClientId::A]
                 || matches!(self.goal, Goal::Break(_))
                     && (*key == schema::FAULTS || !(key.matters)(&locked.params))
         };
@@ -93,7 +95,7 @@ impl Exercise {
             return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
         }
         let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
-        let all = setup.faults();
+        let all = params.faults;
         if let Some(fault) = all.iter().find(|it| !kinds.contains(it.kind)) {
             let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
             let (fault, allowed) = (faults::print_fault(fault), list(&allowed));

@@ -1,18 +1,18 @@
 //! Every lock service in every scenario.
 
-use crate::link::Query;
+use crate::link::{Params, Query, Scenario};
 use crate::show::scenarios::with_lengths_of;
-use crate::sim::{Params, Policy, Scenario, ServiceKind, Workload};
+use crate::sim::{Policy, ServiceKind, WorkloadKind};
 
 /// The services and scenarios of all cells for one update, row by row.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
-    rows(Workload::Update)
+    rows(WorkloadKind::Update)
         .flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
 }
 
 /// The scenarios of the table for a workload.
-pub fn rows(workload: Workload) -> impl Iterator<Item = Scenario> {
-    workload.scenarios().iter().copied()
+pub fn rows(workload: WorkloadKind) -> impl Iterator<Item = Scenario> {
+    Scenario::of(workload).iter().copied()
 }
 
 /// What a storage checks, in a word.
@@ -34,7 +34,7 @@ pub fn best_check(params: &Params) -> Policy {
         Policy::Idempotent
     } else if params.allows(Policy::Transaction) {
         Policy::Transaction
-    } else if params.has_tokens() {
+    } else if params.profile().has_tokens {
         Policy::Fencing
     } else {
         Policy::Conditional

@@ -7,11 +7,13 @@
 //!
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
+use super::ranges;
 use crate::sim::{
-    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Params, Route, ServerId, Start, Target,
-    TargetKind, Time, limits,
+    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Start, Target,
+    TargetKind, Time,
 };
 
+use super::params::Params;
 use super::value::{parse_seconds, print_seconds};
 
 /// What is allowed, in words that follow "it takes".
@@ -41,7 +43,7 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
     let mut list = FaultList::default();
     let mut wrong = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
-        match parse_fault(entry).filter(limits::allow).and_then(|fault| list.with(fault)) {
+        match parse_fault(entry).filter(ranges::allow).and_then(|fault| list.with(fault)) {
             Some(longer) => list = longer,
             None => wrong.push((index + 1, entry)),
         }

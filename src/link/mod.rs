@@ -4,26 +4,39 @@
 //! parsing, printing, the documentation and the limits of the controls alike.
 
 mod ask;
+mod choices;
 mod controls;
 pub mod faults;
 pub mod library;
 mod notice;
 mod other;
+mod params;
 mod quiz;
+pub mod ranges;
 mod reader;
+mod scenario;
 pub mod schema;
+mod starts;
+mod validity;
 mod value;
 
 pub use ask::{Ask, Details, Inquiry};
+pub use choices::{
+    ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
+    Shutdown, TokenSource,
+};
 pub use controls::{Controls, PARTS, names as control_names};
 pub use notice::Notice;
 pub use other::Chain;
+pub use params::Params;
 pub use quiz::{Quiz, Subject};
 pub use schema::{KEYS, Key};
+pub use starts::Starts;
+pub use validity::{Conflict, Problem, policies};
 pub use value::{Kind, Value};
 
 use crate::sim::choice::choices;
-use crate::sim::{Duration, Params, Policy, Setup};
+use crate::sim::{Duration, Policy, Setup};
 use library::Library;
 use reader::Reader;
 
@@ -165,7 +178,7 @@ impl Query {
         // means it as an answer.
         let names_run = KEYS.iter().any(|key| key.is_of_run() && reader.was_given(key.name));
         if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
-            reader.query.params = Setup::default().as_custom();
+            reader.query.params = Params::default().as_custom();
         }
         let Reader { mut query, mut notices, .. } = reader;
         query.view.library = query.library();
@@ -181,16 +194,9 @@ impl Query {
         (query, notices)
     }
 
-    /// The run that the query stands for. If the service lacks what the storage should check, the
-    /// storage checks nothing. Faults that need a client or a server outside this run are left out.
-    /// Settings that conflict with the others have their defaults.
+    /// The run that the query stands for.
     pub fn setup(&self) -> Setup {
-        let mut params = self.params.with_possible_faults();
-        params.resolve_conflicts();
-        if !params.allows(params.storage) {
-            params.storage = Policy::Any;
-        }
-        Setup::new(params).unwrap_or_default()
+        self.params.setup()
     }
 
     /// The library of the link, as long as the run has that library's service.
@@ -202,7 +208,7 @@ impl Query {
     pub fn settled(&self) -> Query {
         let compare = self.other().map(|other| other.params);
         Query {
-            params: *self.setup().params(),
+            params: self.params.settled(),
             view: View { compare, library: self.library(), ..self.view },
         }
     }
@@ -318,7 +324,7 @@ mod tests {
         let (query, notices) = Query::parse("service=redlock&storage=fencing");
         let (storage, service) = (Policy::Fencing, ServiceKind::Redlock);
         assert_eq!(notices, [Notice::Unavailable { storage, service }]);
-        assert_eq!(query.setup().params().storage, Policy::Any);
+        assert_eq!(query.params.settled().storage, Policy::Any);
         assert_eq!(query.print(), "service=redlock");
     }
 

@@ -4,7 +4,8 @@ use std::fmt;
 
 use super::faults;
 use super::schema::COMPARE;
-use crate::sim::{Conflict, Policy, ServiceKind};
+use super::validity::Conflict;
+use crate::sim::{Policy, ServiceKind};
 
 /// How many characters of a wrong key or value a notice repeats.
 const SHOWN: usize = 40;

@@ -1,15 +1,15 @@
 //! The second run of a comparison, written as its differences from the first.
 
+use super::params::Params;
 use super::reader::Reader;
 use super::{KEYS, Key, Notice, Query, Value, View};
-use crate::sim::Params;
 
 impl Query {
     /// The second run, or `None` if it would be the same as this one. Keys that make no difference
     /// to it have the values of the first run.
     pub fn other(&self) -> Option<Query> {
         let view = View { compare: None, ..self.view };
-        let settle = |params| Query { params: *Query { params, view }.setup().params(), view };
+        let settle = |params: Params| Query { params: params.settled(), view };
         let run = settle(self.params);
         let mut other = settle(self.view.compare?);
         let counts = other.params;

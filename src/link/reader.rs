@@ -1,7 +1,8 @@
 //! Reads a link key by key and collects its mistakes.
 
+use super::choices::Scenario;
+use super::validity::{Conflict, Problem};
 use super::{Controls, KEYS, Key, Kind, Notice, Query, Value, faults};
-use crate::sim::{Conflict, Scenario};
 
 /// A question that older links ask.
 const FORMER_MAP: &str = "map";
@@ -70,35 +71,36 @@ impl Reader {
 
     /// Checks whether the values go together. Call it once all of them are read.
     pub fn check(&mut self) {
-        let params = &self.query.params;
-        // Faults taken over from the first run matter only if this run uses them.
-        if self.was_given("faults") || params.scenario == Scenario::Custom {
-            let absent = params.faults.iter().filter(|fault| !params.has_place_for(fault));
-            let absent = absent.map(|fault| Notice::Absent { entry: faults::print_fault(fault) });
-            self.notices.extend(absent);
-        }
-        let mut resolved = Query::from(*params);
-        for conflict in resolved.params.resolve_conflicts() {
-            // The second run of a comparison may inherit a setting that it has no use for.
-            if let Some(key) = KEYS
-                .iter()
-                .find(|key| key.name == conflict.word() && self.given.contains(&key.name))
-            {
-                let value = key.kind.print((key.get)(&self.query));
-                // A library's other defaults fit only its own lease.
-                if conflict == Conflict::Lease
-                    && let Some(usual) = self.base.params.lease.finite()
-                {
-                    (self.query.params.lease, resolved.params.lease) = (usual, usual);
+        let given = self.query;
+        let (mut used, problems) = given.params.resolve();
+        for problem in problems {
+            self.notices.extend(match problem {
+                // A value outside its range was not read.
+                Problem::OutOfRange => None,
+                // Faults taken over from the first run matter only if this run uses them.
+                Problem::Absent(fault) => (self.given.contains(&"faults")
+                    || used.scenario == Scenario::Custom)
+                    .then(|| Notice::Absent { entry: faults::print_fault(&fault) }),
+                // The second run of a comparison may inherit a setting that it has no use for.
+                Problem::Conflict(conflict) => {
+                    let is_given =
+                        |key: &&&Key| key.name == conflict.word() && self.given.contains(&key.name);
+                    KEYS.iter().find(is_given).map(|key| {
+                        // A library's other defaults fit only its own lease.
+                        if conflict == Conflict::Lease
+                            && let Some(usual) = self.base.params.lease.finite()
+                        {
+                            (self.query.params.lease, used.lease) = (usual, usual);
+                        }
+                        let [value, used] =
+                            [given, used.into()].map(|it| key.kind.print((key.get)(&it)));
+                        Notice::Senseless { conflict, value, used }
+                    })
                 }
-                let used = key.kind.print((key.get)(&resolved));
-                self.notices.push(Notice::Senseless { conflict, value, used });
-            }
-        }
-        let params = &resolved.params;
-        if !params.allows(params.storage) {
-            let (storage, service) = (params.storage, params.service);
-            self.notices.push(Notice::Unavailable { storage, service });
+                Problem::Unavailable(storage) => {
+                    Some(Notice::Unavailable { storage, service: used.service })
+                }
+            });
         }
     }
 }

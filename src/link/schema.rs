@@ -2,13 +2,18 @@
 
 use std::ops::RangeInclusive;
 
+use super::choices::{
+    ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
+    Shutdown, TokenSource,
+};
 use super::library::{self, Library};
+use super::params::Params;
+use super::ranges;
 use super::value::{Kind, Value};
 use super::{Query, ThemeChoice};
 use crate::sim::{
-    ClockSetting, Duration, Failover, FaultKind, JobOfA, LeaseClock, Params, Policy, Pool, Ppm,
-    ReleaseMode, RenewMode, Renewal, Restart, Scenario, SequencerCheck, ServiceKind, ServiceOption,
-    Shutdown, TokenSource, Unlock, Workload, limits,
+    Duration, Failover, FaultKind, LeaseClock, Policy, Ppm, ReleaseMode, RenewMode, ServiceKind,
+    Unlock, WorkloadKind,
 };
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
@@ -72,7 +77,7 @@ impl Key {
 }
 
 const CLIENT_COUNTS: RangeInclusive<u32> =
-    *limits::CLIENTS.start() as u32..=*limits::CLIENTS.end() as u32;
+    *ranges::CLIENTS.start() as u32..=*ranges::CLIENTS.end() as u32;
 
 /// The latest moment that a cursor can stand at.
 const LATEST: Duration = Duration::from_secs(1_000 * 3_600);
@@ -85,7 +90,7 @@ fn always(_: &Params) -> bool {
 }
 
 /// How much too fast a clock can run while it is slewed, in parts per million.
-const SLEW_RATES: RangeInclusive<u32> = limits::SLEW.start().get()..=limits::SLEW.end().get();
+const SLEW_RATES: RangeInclusive<u32> = ranges::SLEW.start().get()..=ranges::SLEW.end().get();
 
 /// Defines the keys and the list of them all. The last three parts of an entry are the field of the
 /// query, how to make a [`Value`] from it, and how to get it back from a [`Value`].
@@ -121,9 +126,9 @@ keys! {
         |value: Value| value.word().map(Library::from_word);
     SERVICE "service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
-    WORKLOAD "workload": Kind::Choice(Workload::WORDS),
+    WORKLOAD "workload": Kind::Choice(WorkloadKind::WORDS),
         "What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing.",
-        always, params.workload, word(Workload::word), from_word(Workload::from_word);
+        always, params.workload, word(WorkloadKind::word), from_word(WorkloadKind::from_word);
     SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
         always, params.scenario, word(Scenario::word), from_word(Scenario::from_word);
     STORAGE "storage": Kind::Choice(Policy::WORDS),
@@ -131,43 +136,43 @@ keys! {
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
     MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
         |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
-    LEASE "lease": Kind::SecondsOr(limits::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
-        Params::has_lease, params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
+    LEASE "lease": Kind::SecondsOr(ranges::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
+        |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
         |value: Value| value.length().or(Some(Duration::FOREVER));
-    PAUSE "pause": Kind::Seconds(limits::PAUSE), "How long the fault of the scenario lasts, in seconds.",
+    PAUSE "pause": Kind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
     RENEW "renew": Kind::Choice(Renewal::WORDS),
         "Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
-        |params| releases(params) && params.expires(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
+        |params| releases(params) && params.profile().expires(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
     CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
     OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
         always, params.abort_on_lease_loss, Value::Switch, Value::switch;
     AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
         |params| !is_scheduled(params), params.retry_job, Value::Switch, Value::switch;
-    WORK "work": Kind::Seconds(limits::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
+    WORK "work": Kind::Seconds(ranges::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
         always, params.work, Value::Length, Value::length;
-    EVERY "every": Kind::Seconds(limits::EVERY), "How often a scheduled job is due, in seconds.",
+    EVERY "every": Kind::Seconds(ranges::EVERY), "How often a scheduled job is due, in seconds.",
         is_scheduled, params.every, Value::Length, Value::length;
-    HOLD "hold": Kind::Seconds(limits::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
+    HOLD "hold": Kind::Seconds(ranges::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
         releases, params.hold, Value::Length, Value::length;
-    INTERVAL "interval": Kind::SecondsOr(limits::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
+    INTERVAL "interval": Kind::SecondsOr(ranges::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
         Params::has_renewals, params.interval, length_or_auto, |value: Value| Some(value.length());
-    DEADLINE "deadline": Kind::SecondsOr(limits::RENEWAL, AUTO),
+    DEADLINE "deadline": Kind::SecondsOr(ranges::RENEWAL, AUTO),
         "How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does.",
         Params::has_renewals, params.deadline, length_or_auto, |value: Value| Some(value.length());
     UNLOCK "unlock": Kind::Choice(Unlock::WORDS), "Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction.",
         |params| releases(params) && params.storage != Policy::Transaction, params.unlock, word(Unlock::word), from_word(Unlock::from_word);
     SHUTDOWN "shutdown": Kind::Choice(Shutdown::WORDS), "Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does.",
-        |params| has_stop(params) || params.is_timed_by_waiters(), params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
+        |params| has_stop(params) || params.profile().is_timed_by_waiters(), params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
     CLIENTS "clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
         always, params.clients, number, small_number;
-    LATENCY "latency": Kind::Millis(limits::LATENCY), "How long a message takes, in milliseconds.",
+    LATENCY "latency": Kind::Millis(ranges::LATENCY), "How long a message takes, in milliseconds.",
         always, params.latency, Value::Length, Value::length;
-    JITTER "jitter": Kind::Millis(limits::LATENCY), "How much longer a message can take, at random, in milliseconds.",
+    JITTER "jitter": Kind::Millis(ranges::LATENCY), "How much longer a message can take, at random, in milliseconds.",
         always, params.jitter, Value::Length, Value::length;
     SEED "seed": Kind::Integer(0..=u32::MAX), "The random seed, for jitter, waits between two tries, and lock values.",
-        Params::is_random, params.seed, Value::Number, Value::number;
+        |params| params.profile().is_random || !params.jitter.is_zero(), params.seed, Value::Number, Value::number;
     FAULTS "faults": Kind::Faults, "The faults of the scenario `custom`.",
         |params| params.scenario == Scenario::Custom, params.faults, Value::Faults, Value::faults;
     JOB "job": Kind::Choice(JobOfA::WORDS),
@@ -175,22 +180,22 @@ keys! {
         |params| params.scenario == Scenario::Custom, params.job, word(JobOfA::word), from_word(JobOfA::from_word);
     STARTS "starts": Kind::Starts, "When each client asks for the lock, in seconds.",
         always, params.starts, Value::Starts, Value::starts;
-    TICK "tick": Kind::Seconds(limits::TICK), "ZooKeeper’s tick, in seconds.",
+    TICK "tick": Kind::Seconds(ranges::TICK), "ZooKeeper’s tick, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Length, Value::length;
-    LOCK_DELAY "lockdelay": Kind::SecondsOr(limits::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
+    LOCK_DELAY "lockdelay": Kind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lockdelay, length_or_auto, |value: Value| Some(value.length());
     DB_TIME "dbtime": Kind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
         |params| params.has_option(ServiceOption::DbTime), params.dbtime, Value::Switch, Value::switch;
     POOL "pool": Kind::Choice(Pool::WORDS), "The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool.",
         |params| params.has_option(ServiceOption::Pool), params.pool, word(Pool::word), from_word(Pool::from_word);
-    KEEPALIVE "keepalive": Kind::Seconds(limits::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
+    KEEPALIVE "keepalive": Kind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Length, Value::length;
     UNLUCKY "unlucky": Kind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
         |params| params.has_option(ServiceOption::Unlucky), params.unlucky, Value::Switch, Value::switch;
     NODES "nodes": Kind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count,
         |value: Value| value.word().and_then(|word| word.parse().ok());
-    RETRY "retry": Kind::Millis(limits::RETRY),
+    RETRY "retry": Kind::Millis(ranges::RETRY),
         "How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Length, Value::length;
     TOKEN "token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
@@ -202,7 +207,7 @@ keys! {
         |params| params.has_option(ServiceOption::Extend), params.extend, word(RenewMode::word), from_word(RenewMode::from_word);
     RECHECK "recheck": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
-    LAG "lag": Kind::Millis(limits::LAG),
+    LAG "lag": Kind::Millis(ranges::LAG),
         "How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. `storage=transaction` assumes no lag.",
         |params| params.has_option(ServiceOption::Lag) && has_failover(params) && params.storage != Policy::Transaction,
         params.lag, Value::Length, Value::length;
@@ -246,12 +251,12 @@ fn length_or_auto(length: Option<Duration>) -> Value {
 }
 
 fn is_scheduled(params: &Params) -> bool {
-    params.workload == Workload::Cron
+    params.workload == WorkloadKind::Cron
 }
 
 /// Whether clients release the lock after their write.
 fn releases(params: &Params) -> bool {
-    params.workload != Workload::Leader
+    params.workload != WorkloadKind::Leader
 }
 
 /// Whether a client is shut down.

@@ -2,9 +2,11 @@
 
 use std::ops::RangeInclusive;
 
+use super::ranges;
+use super::starts::Starts;
 use super::{Ask, Controls, faults};
 use crate::link::{Quiz, Subject};
-use crate::sim::{ClientId, Duration, FaultList, Starts, limits};
+use crate::sim::{ClientId, Duration, FaultList};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 const MICROS_PER_MILLI: u64 = 1_000;
@@ -255,7 +257,7 @@ fn parse_starts(text: &str) -> Option<Starts> {
     }
     let mut clients = ClientId::first(ClientId::MOST);
     for moment in text.split(',') {
-        let start = parse_seconds(moment).filter(|start| limits::START.contains(start))?;
+        let start = parse_seconds(moment).filter(|start| ranges::START.contains(start))?;
         starts = starts.with(clients.next()?, start);
     }
     Some(starts)

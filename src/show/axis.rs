@@ -198,7 +198,7 @@ mod tests {
     use crate::link::Query;
 
     fn axis(query: &str, width: f64) -> (Run, TimeAxis) {
-        let run = Run::of(Query::parse(query).0.setup());
+        let run = Run::of(Query::parse(query).0.params);
         let axis = TimeAxis::new(&[&run], width);
         (run, axis)
     }

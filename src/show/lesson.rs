@@ -1,7 +1,6 @@
 //! The lesson: the runs to which the next button leads from the first one, and what each teaches.
 
-use crate::link::Query;
-use crate::sim::Params;
+use crate::link::{Params, Query};
 
 /// One run of the lesson.
 pub struct Stop {

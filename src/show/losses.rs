@@ -1,7 +1,8 @@
 //! Finds the lengths of a fault with which a run loses data.
 
 use super::run::{Interval, NEVER};
-use crate::sim::{Boundaries, Duration, Outcome, OutcomeClass, Params, Setup, Time, limits};
+use crate::link::{Params, ranges};
+use crate::sim::{Boundaries, Duration, Outcome, OutcomeClass, Time};
 
 /// Into how many parts the lengths are divided at first.
 const PARTS: u64 = 64;
@@ -10,14 +11,14 @@ const PARTS: u64 = 64;
 /// last one is open if data is lost with every longer fault that was tried.
 pub fn losses(params: &Params) -> Vec<Interval> {
     // With a fault that is longer than three leases and than a takeover, nothing new happens.
-    let most = (params.finite_lease() * 3).max(params.finite_lease() + params.profile().handover)
+    let most = (params.profile().finite_lease() * 3)
+        .max(params.profile().finite_lease() + params.setup().handover())
         + params.work
         + Duration::from_secs(5);
-    let most = most.min(*limits::PAUSE.end());
+    let most = most.min(*ranges::PAUSE.end());
     let mut search = Boundaries::new(Duration::ZERO, most, PARTS);
     while let Some(pause) = search.next_value() {
-        let setup = Setup::new(Params { pause, ..*params });
-        search.record(setup.map_or(OutcomeClass::Safe, |setup| Outcome::of(setup).class()));
+        search.record(Outcome::of(Params { pause, ..*params }.setup()).class());
     }
     let mut losses: Vec<Interval> = Vec::new();
     for boundary in search.found() {

@@ -4,7 +4,8 @@ use super::phrases::{happens, number, owners, seconds};
 use super::run::Run;
 use super::words::workload_name;
 use super::{remedies, scenarios};
-use crate::sim::{ClientId, Duration, OutcomeClass, Params, Policy, Scenario, ServiceKind, Setup};
+use crate::link::{Params, Scenario};
+use crate::sim::{ClientId, Duration, OutcomeClass, Policy, ServiceKind};
 
 /// A button below the verdict.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -33,7 +34,7 @@ const SHORT: Duration = Duration::from_secs(3);
 
 /// The next step after a run. Each remedy is tried before it is offered.
 pub fn next(run: &Run) -> Next {
-    let params = run.setup().params();
+    let params = &run.params;
     if let Some(remedy) = remedies::of_client(run) {
         return remedy;
     }
@@ -72,7 +73,7 @@ pub fn next(run: &Run) -> Next {
             return begin("And with etcd?", "it remembers the lock", etcd);
         }
     }
-    if !params.has_lease() {
+    if !params.profile().has_lease() {
         let revoked = Params { scenario: Scenario::Revoke, ..usual };
         return if is_checked || params.scenario == Scenario::Revoke {
             again()
@@ -81,7 +82,7 @@ pub fn next(run: &Run) -> Next {
         };
     }
     let is_protected = is_refused || params.scenario == Scenario::Pause && is_checked;
-    if is_protected && params.has_tokens() {
+    if is_protected && params.profile().has_tokens {
         let redlock = scenarios::with_lengths_of(&usual, ServiceKind::Redlock);
         return begin("What if a lock has no tokens?", "Redlock, A freezes", redlock);
     }
@@ -92,7 +93,7 @@ pub fn next(run: &Run) -> Next {
                 "What if one server’s clock jumps?",
                 &format!(
                     "A reaches only {} of {}, and nothing is checked",
-                    number(run.setup().majority().into()),
+                    number(run.setup().profile().majority().into()),
                     number(servers)
                 ),
                 jump,
@@ -134,7 +135,7 @@ fn usual(params: &Params) -> Params {
 }
 
 fn try_out(params: Params) -> Option<Run> {
-    Setup::new(params).ok().map(Run::of)
+    params.checked().map(Run::of)
 }
 
 fn is_harmless(params: Params) -> bool {
@@ -147,7 +148,7 @@ fn gap(run: &Run, params: &Params) -> Option<Params> {
     let froze = run.client(ClientId::A).freezes.first()?.from;
     // With a long pause, B gets the lock when A's lease is over.
     let longer = Params {
-        pause: (params.lease * 3).max(params.finite_lease() + params.profile().handover),
+        pause: (params.lease * 3).max(params.profile().finite_lease() + params.setup().handover()),
         ..*params
     };
     let next = try_out(longer)?.client(ClientId::B).got?;
@@ -161,14 +162,14 @@ fn gap(run: &Run, params: &Params) -> Option<Params> {
 /// The first remedy that saves all the lost data. If none does, the first with which a client is
 /// refused instead of losing its data.
 fn remedy(run: &Run) -> Next {
-    let params = run.setup().params();
+    let params = &run.params;
     let losers = run.losers();
     let is_fenced = params.storage == Policy::Fencing;
     let fencing = Params { storage: Policy::Fencing, fence_reads: false, ..*params };
     let marked = Params { storage: Policy::Fencing, fence_reads: true, ..*params };
     let versions = Params { storage: Policy::Conditional, fence_reads: false, ..*params };
     let mut remedies = vec![("check versions", versions)];
-    if params.has_tokens() {
+    if params.profile().has_tokens {
         let reads = if is_fenced {
             "let reads show the token too"
         } else {
@@ -179,7 +180,7 @@ fn remedy(run: &Run) -> Next {
     if params.allows(Policy::Transaction) {
         let together = Params { storage: Policy::Transaction, ..*params };
         // A lock with a lease is a row, which the program has to check by itself.
-        let how = if params.has_lease() {
+        let how = if params.profile().has_lease() {
             "check the lock at commit, and replicate synchronously"
         } else {
             "write in the lock’s transaction"

@@ -2,11 +2,11 @@
 
 use super::run::Run;
 use crate::link::schema::PAUSE;
+use crate::link::{Params, Scenario};
 use crate::show::words::names::MOST_IN_SECONDS;
 use crate::show::words::{clients, exact, list, receiver_name, service_name, unbroken};
 use crate::sim::{
-    ClientId, Duration, Extent, Fault, FaultKind, Params, Policy, Scenario, Setup, Target,
-    Workload, Write,
+    ClientId, Duration, Extent, Fault, FaultKind, Policy, Setup, Target, WorkloadKind, Write,
 };
 
 /// A length with its unit: two decimals below ten seconds, one above.
@@ -80,7 +80,7 @@ pub fn check(policy: Policy) -> &'static str {
 
 /// What a write carries that the storage can compare: a token, or the version that was read.
 pub(crate) fn carried(write: &Write, setup: &Setup) -> String {
-    match setup.params().storage {
+    match setup.check.policy() {
         Policy::Conditional => format!("v{}", write.base),
         Policy::Any | Policy::Value | Policy::Idempotent | Policy::Transaction => String::new(),
         Policy::Fencing => write.token.map(|token| token.to_string()).unwrap_or_default(),
@@ -189,7 +189,7 @@ pub(crate) fn times(count: usize) -> String {
 
 /// A run in one sentence, as it stands above its picture.
 pub fn sentence(run: &Run) -> String {
-    let params = run.setup().params();
+    let params = &run.params;
     let (service, what) = (service_name(params.service), happens(params.scenario, params));
     let length = match (PAUSE.matters)(params) {
         true => {
@@ -198,15 +198,19 @@ pub fn sentence(run: &Run) -> String {
         false => String::new(),
     };
     let (lease, check) = (seconds(run.setup().granted_lease()), check(params.storage));
-    let lease = if params.has_lease() { format!(" on a lease of {lease}") } else { String::new() };
+    let lease = if params.profile().has_lease() {
+        format!(" on a lease of {lease}")
+    } else {
+        String::new()
+    };
     let workload = match params.workload {
-        Workload::Update => String::new(),
-        Workload::Cron => format!("a job is due every {}, and ", seconds(params.every)),
-        Workload::Leader => "one client leads, and ".into(),
+        WorkloadKind::Update => String::new(),
+        WorkloadKind::Cron => format!("a job is due every {}, and ", seconds(params.every)),
+        WorkloadKind::Leader => "one client leads, and ".into(),
     };
     format!(
         "With {service}, {workload}{what}{length}{lease}. The {} {check}.",
-        receiver_name(params)
+        receiver_name(params.workload)
     )
 }
 

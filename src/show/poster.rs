@@ -141,11 +141,11 @@ impl TextColumn {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::Setup;
+    use crate::link::Params;
 
     #[test]
     fn a_poster_is_as_large_as_what_is_on_it_however_long_the_link_is() {
-        let scene = Scene::new(Setup::default(), None);
+        let scene = Scene::new(Params::default(), None);
         let poster = poster(&scene, &"https://your.host/locks/?faults=".repeat(20));
         let texts: Vec<&Text> = poster
             .shapes

@@ -4,7 +4,7 @@ use super::phrases::{about, carried, owners, times};
 use super::run::{Arrival, Run};
 use super::story::{Message, Moment};
 use crate::link::{Quiz, Subject};
-use crate::sim::{ClientId, Duration, Ended, Time, Workload};
+use crate::sim::{ClientId, Duration, Ended, Time, WorkloadKind};
 
 /// A question about a run.
 #[derive(Clone, PartialEq, Debug)]
@@ -84,9 +84,9 @@ impl Question {
         let at = quiz.at.map(|at| (Time::ZERO + at).min(run.end));
         match quiz.subject {
             Subject::Stored => match run.workload() {
-                Workload::Update => Question::stored(run, at),
-                Workload::Cron => Question::sent(run, at),
-                Workload::Leader => Question::last_writer(run, at),
+                WorkloadKind::Update => Question::stored(run, at),
+                WorkloadKind::Cron => Question::sent(run, at),
+                WorkloadKind::Leader => Question::last_writer(run, at),
             },
             Subject::Holder => Question::holder(run, at),
         }
@@ -131,7 +131,7 @@ impl Question {
             Some(saved) => Answer::Client(saved.write.client),
         };
         let says = if two { "What will be stored?" } else { "Whose data is saved last?" };
-        let mut answers: Vec<Answer> = run.setup().clients().map(Answer::Client).collect();
+        let mut answers: Vec<Answer> = run.setup().client_ids().map(Answer::Client).collect();
         answers.extend(two.then_some(Answer::Both));
         answers.push(Answer::Nobody);
         let gap = Gap { subject: Subject::Stored, from: now };
@@ -191,7 +191,8 @@ impl Question {
             ),
             None => (Answer::Nobody, why_stored(run)),
         };
-        let answers = run.setup().clients().map(Answer::Client).chain([Answer::Nobody]).collect();
+        let answers =
+            run.setup().client_ids().map(Answer::Client).chain([Answer::Nobody]).collect();
         let subject = Subject::Stored;
         let moment = moment("Whose data is saved last?", now, Gap { subject, from: now });
         Question { subject, answers, right, why, moment, shown: run.clone() }
@@ -219,7 +220,7 @@ impl Question {
         let began = run.turns.iter().rfind(|turn| turn.span.from <= now);
         let began = began.map_or(Time::ZERO, |turn| turn.span.from);
         let from = over.unwrap_or(began).min(now);
-        let mut answers: Vec<Answer> = run.setup().clients().map(Answer::Client).collect();
+        let mut answers: Vec<Answer> = run.setup().client_ids().map(Answer::Client).collect();
         answers.push(Answer::Nobody);
         let gap = Gap { subject: Subject::Holder, from };
         let moment = moment("Who has the lock now?", now, gap);
@@ -310,7 +311,7 @@ mod tests {
 
     fn asked(link: &str) -> Question {
         let query = Query::parse(link).0;
-        Question::new(&Run::of(query.setup()), query.view.quiz.expect("something is asked"))
+        Question::new(&Run::of(query.params), query.view.quiz.expect("something is asked"))
     }
 
     fn seconds(at: Time) -> f64 {

@@ -3,12 +3,9 @@
 use super::next::{Action, Next};
 use super::phrases::seconds;
 use super::run::{NEVER, Run, ServiceFaultKind};
-use crate::link::Query;
 use crate::link::library::refusal;
-use crate::sim::{
-    ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Params, Policy, Pool, Renewal, Setup,
-    Start, Unlock,
-};
+use crate::link::{Params, Pool, Renewal};
+use crate::sim::{ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock};
 
 /// Suggested lengths are multiples of this.
 const ROUND: Duration = Duration::from_secs(5);
@@ -18,7 +15,7 @@ type Candidate = (String, Params);
 
 /// The first remedy that ends all harm, or else the first that makes it smaller.
 pub fn of_client(run: &Run) -> Option<Next> {
-    let (params, before) = (*run.setup().params(), &run.trace.outcome);
+    let (params, before) = (run.params, &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
     let (says, candidates) = match before.class() {
         OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
@@ -40,12 +37,9 @@ pub fn of_client(run: &Run) -> Option<Next> {
     let tried = of_service(params)
         .into_iter()
         .chain(candidates)
-        .filter(|(_, it)| *it != params && Setup::new(*it).is_ok())
+        .filter(|(_, it)| *it != params && (*it).checked().is_some())
         .filter(|(_, it)| refusal(it).is_none() || refusal(&params).is_some())
-        .map(|(how, it)| {
-            let setup = Query::from(it).setup();
-            (how, *setup.params(), Outcome::of(setup))
-        });
+        .map(|(how, it)| (how, it.settled(), Outcome::of(it.setup())));
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
     let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
     let helpful = tried.filter(|(_, it, after)| {
@@ -68,17 +62,17 @@ fn of_service(params: Params) -> Vec<Candidate> {
     let keepalive = Duration::from_secs(30);
     [
         (
-            params.is_pooled(),
+            params.profile().is_pooled(),
             "take the lock on a connection of its own".into(),
             Params { pool: Pool::Session, ..params },
         ),
         (
-            params.goes_by_client_clocks(),
+            params.profile().goes_by_client_clocks(),
             "use the database’s clock".into(),
             Params { dbtime: true, ..params },
         ),
         (
-            !params.has_lease() && keepalive < params.keepalive,
+            !params.profile().has_lease() && keepalive < params.keepalive,
             format!("let TCP keepalive give up after {}", seconds(keepalive)),
             Params { keepalive, ..params },
         ),
@@ -89,7 +83,7 @@ fn of_service(params: Params) -> Vec<Candidate> {
 }
 
 fn longest_work(run: &Run) -> Duration {
-    run.setup().params().work.max(run.setup().job(ClientId::A).work)
+    run.params.work.max(run.setup().clients[ClientId::A].work)
 }
 
 fn with_lease(params: Params, lease: Duration) -> Candidate {
@@ -100,7 +94,7 @@ fn with_lease(params: Params, lease: Duration) -> Candidate {
 }
 
 fn against_duplicates(run: &Run) -> Vec<Candidate> {
-    let (setup, params) = (run.setup(), *run.setup().params());
+    let (setup, params) = (run.setup(), run.params);
     let hold = (setup.last_start().since(setup.first_start()) + ROUND).round_up(ROUND);
     let mut held =
         (format!("keep the lock for at least {}", seconds(hold)), Params { hold, ..params });
@@ -122,7 +116,7 @@ fn commit_first(params: Params) -> Candidate {
 
 /// A lease that reaches into the next period costs that job too, so its margin gives way.
 fn within_period(run: &Run, lease: Duration) -> Duration {
-    let (work, every) = (longest_work(run), run.setup().params().every);
+    let (work, every) = (longest_work(run), run.params.every);
     match !run.jobs.is_empty() && work < every && every <= lease {
         true => ((work + every) / 2).round_up(Duration::from_secs(1)),
         false => lease,
@@ -130,7 +124,7 @@ fn within_period(run: &Run, lease: Duration) -> Duration {
 }
 
 fn against_standstill(run: &Run) -> Vec<Candidate> {
-    let params = *run.setup().params();
+    let params = run.params;
     let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
     let every = (lease + params.hold).max(params.every);
     let mut candidates = vec![
@@ -151,7 +145,7 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     candidates.extend(run.tries().find_map(|client| {
         let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
         let kill = Fault::crash(client.id).starting(Start::At(hang.from + lease));
-        let custom = run.setup().as_custom();
+        let custom = run.params.as_custom();
         let how = format!("let a health check kill {} after {}", client.id, seconds(lease));
         Some((how, Params { faults: custom.faults.with(kill)?, ..custom }))
     }));
@@ -159,14 +153,14 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
 }
 
 fn against_stepdowns(run: &Run) -> Vec<Candidate> {
-    let params = *run.setup().params();
+    let params = run.params;
     let trouble = run
         .setup()
-        .faults()
+        .faults
         .iter()
         .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.length());
     // client-go tries only once per interval, and its default interval grows with the lease.
-    let retry = match params.is_timed_by_waiters() {
+    let retry = match params.profile().is_timed_by_waiters() {
         true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),
         false => Duration::ZERO,
     };
@@ -174,7 +168,7 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
     let patient = Params { deadline: Some(deadline), ..params };
     // A leader has to give up before its lease ends, or two can lead at once.
     let lease = deadline + params.interval.unwrap_or(deadline / 2);
-    let longer = match !params.has_lease()
+    let longer = match !params.profile().has_lease()
         || lease <= run.setup().granted_lease()
             && deadline + params.interval_for(params.lease) <= params.lease
     {

@@ -1,14 +1,14 @@
 //! The list of scenarios, in a group for each workload, and the values that tell each story.
 
 use super::words::service_words;
-use crate::link::{KEYS, Query};
-use crate::sim::{Duration, Params, Scenario, ServiceKind, Workload};
+use crate::link::{KEYS, Params, Query, Scenario};
+use crate::sim::{Duration, ServiceKind, WorkloadKind};
 
 /// An entry of the list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Entry {
     /// Its group.
-    pub workload: Workload,
+    pub workload: WorkloadKind,
     /// What happens.
     pub scenario: Scenario,
 }
@@ -20,21 +20,21 @@ impl Entry {
     }
 
     /// The entries of a group. The present run is always among them.
-    pub fn group(workload: Workload, present: Entry) -> impl Iterator<Item = Entry> {
+    pub fn group(workload: WorkloadKind, present: Entry) -> impl Iterator<Item = Entry> {
         let is_extra =
-            present.workload == workload && !workload.scenarios().contains(&present.scenario);
+            present.workload == workload && !Scenario::of(workload).contains(&present.scenario);
         Entry::listed(workload).chain(is_extra.then_some(present))
     }
 
-    fn listed(workload: Workload) -> impl Iterator<Item = Entry> {
-        workload.scenarios().iter().map(move |&scenario| Entry { workload, scenario })
+    fn listed(workload: WorkloadKind) -> impl Iterator<Item = Entry> {
+        Scenario::of(workload).iter().map(move |&scenario| Entry { workload, scenario })
     }
 
     /// Its value in the list: `crash`, `cron:crash`.
     pub fn word(self) -> String {
         match self.workload {
-            Workload::Update => self.scenario.word().into(),
-            Workload::Cron | Workload::Leader => {
+            WorkloadKind::Update => self.scenario.word().into(),
+            WorkloadKind::Cron | WorkloadKind::Leader => {
                 [self.workload.word(), self.scenario.word()].join(":")
             }
         }
@@ -42,9 +42,10 @@ impl Entry {
 
     /// Reads what [`Entry::word`] writes.
     pub fn from_word(word: &str) -> Option<Entry> {
-        let (workload, scenario) = word.split_once(':').unwrap_or((Workload::Update.word(), word));
+        let (workload, scenario) =
+            word.split_once(':').unwrap_or((WorkloadKind::Update.word(), word));
         Some(Entry {
-            workload: Workload::from_word(workload)?,
+            workload: WorkloadKind::from_word(workload)?,
             scenario: Scenario::from_word(scenario)?,
         })
     }
@@ -69,17 +70,17 @@ impl Entry {
     }
 
     fn values(self, service: ServiceKind) -> Query {
-        const VALUES: [(Workload, Scenario, &str); 4] = [
-            (Workload::Cron, Scenario::Late, "pause=2&lease=30"),
-            (Workload::Cron, Scenario::Crash, "every=10m&lease=24h"),
-            (Workload::Cron, Scenario::Hang, "renew=on&lease=30"),
-            (Workload::Leader, Scenario::Outage, "lease=15&deadline=2"),
+        const VALUES: [(WorkloadKind, Scenario, &str); 4] = [
+            (WorkloadKind::Cron, Scenario::Late, "pause=2&lease=30"),
+            (WorkloadKind::Cron, Scenario::Crash, "every=10m&lease=24h"),
+            (WorkloadKind::Cron, Scenario::Hang, "renew=on&lease=30"),
+            (WorkloadKind::Leader, Scenario::Outage, "lease=15&deadline=2"),
         ];
         let found = VALUES.iter().find(|(workload, scenario, _)| {
             (*workload, *scenario) == (self.workload, self.scenario)
         });
         let usual = usual(service);
-        if self.scenario == Scenario::Outage && usual.is_timed_by_waiters() {
+        if self.scenario == Scenario::Outage && usual.profile().is_timed_by_waiters() {
             // client-go's own deadline tells this story.
             return Params { pause: Duration::from_secs(14), ..usual }.into();
         }
@@ -89,7 +90,7 @@ impl Entry {
 
 /// The run of the next entry in the list, with the same service.
 pub(super) fn following(params: &Params) -> Option<Params> {
-    let all = Workload::ALL.iter().flat_map(|&workload| Entry::listed(workload));
+    let all = WorkloadKind::ALL.iter().flat_map(|&workload| Entry::listed(workload));
     let next = all.skip_while(|entry| *entry != Entry::of(params)).nth(1)?;
     Some(next.apply_with(&Params::default(), params.service))
 }
@@ -102,7 +103,7 @@ fn usual(service: ServiceKind) -> Params {
 /// reader has chosen stay.
 pub fn with_service(params: &Params, service: ServiceKind) -> Params {
     let [old, new] = [params.service, service].map(|it| Entry::of(&usual(it)));
-    let keeps_workload = new.workload == Workload::default() && params.workload != old.workload;
+    let keeps_workload = new.workload == WorkloadKind::default() && params.workload != old.workload;
     let entry = Entry {
         workload: if keeps_workload { params.workload } else { new.workload },
         scenario: if Entry::of(params) == old { new.scenario } else { params.scenario },

@@ -8,8 +8,9 @@ use super::run::{Interval, Run};
 use super::story::{Moment, Story};
 use super::verdict::{Verdict, verdict};
 use super::{TimeAxis, axis};
+use crate::link::Params;
 use crate::link::schema::PAUSE;
-use crate::sim::{Duration, Params, Setup, Time};
+use crate::sim::{Duration, Time};
 
 /// A run, its story and its end.
 pub struct Scene {
@@ -71,12 +72,12 @@ pub struct Held {
 
 impl Scene {
     /// Works out a run. What it has in common with the scene before is taken over.
-    pub fn new(setup: Setup, before: Option<&Scene>) -> Scene {
-        let run = Run::of(setup);
+    pub fn new(params: Params, before: Option<&Scene>) -> Scene {
+        let run = Run::of(params);
         let losses = match before {
             _ if !can_find_losses(&run) => Vec::new(),
             Some(before) if before.differs_in_length_only(&run) => before.losses.clone(),
-            _ => losses(run.setup().params()),
+            _ => losses(&run.params),
         };
         let can_grow = !losses.is_empty() && handles(&run).iter().any(Handle::is_fault);
         let next = match next(&run) {
@@ -96,12 +97,12 @@ impl Scene {
 
     /// The scene of a link, with the run that it is compared with.
     pub fn of(query: &crate::link::Query, place: Place) -> Scene {
-        let other = query.other().map(|other| Run::of(other.setup()));
-        Scene { other, place, ..Scene::new(query.setup(), None) }
+        let other = query.other().map(|other| Run::of(other.params.settled()));
+        Scene { other, place, ..Scene::new(query.params.settled(), None) }
     }
 
     fn differs_in_length_only(&self, run: &Run) -> bool {
-        let others = |run: &Run| Params { pause: Duration::ZERO, ..*run.setup().params() };
+        let others = |run: &Run| Params { pause: Duration::ZERO, ..run.params };
         can_find_losses(&self.run) && others(&self.run) == others(run)
     }
 
@@ -184,7 +185,7 @@ impl Scene {
 fn can_find_losses(run: &Run) -> bool {
     !run.trace.is_long()
         && !run.repeats()
-        && (PAUSE.matters)(run.setup().params())
+        && (PAUSE.matters)(&run.params)
         && run.setup().granted_lease() <= Duration::from_secs(300)
 }
 
@@ -197,7 +198,7 @@ mod tests {
 
     fn scene(pause: u64, before: Option<&Scene>) -> Scene {
         let params = Params { pause: Duration::from_secs(pause), ..Params::default() };
-        Scene::new(Setup::new(params).unwrap_or_default(), before)
+        Scene::new(params.checked().unwrap_or_default(), before)
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use super::phrases::owners;
 use super::run::Run;
 use crate::show::words::clients;
-use crate::sim::{ClientId, Time, Workload};
+use crate::sim::{ClientId, Time, WorkloadKind};
 
 /// Who has the lock, who only thinks so, and whose data is stored.
 pub fn status(run: &Run, at: Time) -> String {
@@ -20,7 +20,7 @@ pub fn status(run: &Run, at: Time) -> String {
         _ => format!(", but {} think that they have it", clients(&others)),
     };
     let stored = match run.saved.iter().rfind(|saved| saved.at <= at) {
-        _ if run.workload() == Workload::Cron => {
+        _ if run.workload() == WorkloadKind::Cron => {
             format!("E-mails so far: {}.", run.saved.partition_point(|it| it.at <= at))
         }
         Some(saved) => format!("The storage has {} data.", owners(&saved.parts)),
@@ -32,11 +32,12 @@ pub fn status(run: &Run, at: Time) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::{Duration, Setup};
+    use crate::link::Params;
+    use crate::sim::Duration;
 
     #[test]
     fn somebody_who_has_lost_the_lock_still_thinks_that_it_has_it() {
-        let run = Run::of(Setup::default());
+        let run = Run::of(Params::default());
         let said = |seconds| status(&run, Time::ZERO + Duration::from_secs(seconds));
         assert_eq!(said(0), "Nobody has the lock. The storage is empty.");
         assert_eq!(said(6), "B has the lock, but A thinks that it has it. The storage is empty.");

@@ -3,7 +3,6 @@
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 
-use super::choice::Workload;
 use super::event::{Event, EventKind, Observer};
 use super::event_queue::{EventQueue, Scheduled, Timer};
 use super::fault::{Anchor, Fault, Route, Start};
@@ -11,7 +10,6 @@ use super::message::{Envelope, Message};
 use super::network::{MessageFault, Network};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
-use super::setup::Setup;
 use super::time::{Duration, Time};
 
 /// The shortest time for which a run can go on after its last fault and its last work.
@@ -41,24 +39,14 @@ impl Hash for Faults {
 }
 
 impl Faults {
-    /// The faults of a setup, none of them scheduled.
-    pub fn new(setup: &Setup) -> Faults {
-        let (list, params) = (setup.faults(), setup.params());
-        let cycle = match params.workload {
-            Workload::Update => Duration::ZERO,
-            Workload::Cron => params.every,
-            Workload::Leader => {
-                params.work.max(setup.job(ClientId::A).work)
-                    + params.interval.unwrap_or_default()
-                    + params.deadline.unwrap_or_default()
-            }
-        };
-        // Each client in turn may keep the others waiting for a whole lease.
-        let aftermath = AFTERMATH.max((params.finite_lease() + cycle) * ClientId::MOST as u64);
-        let horizon = (Time::ZERO + aftermath).max(setup.last_start() + aftermath / 2);
+    /// Some faults, none of them scheduled. `turn` is the longest time for which one client may keep
+    /// the others waiting, and `last_start` is when the last of them first asks.
+    pub fn new(list: &[Fault], turn: Duration, last_start: Time) -> Faults {
+        let aftermath = AFTERMATH.max(turn * ClientId::MOST as u64);
+        let horizon = (Time::ZERO + aftermath).max(last_start + aftermath / 2);
         Faults {
             scheduled: vec![false; list.len()],
-            list: list[..].into(),
+            list: list.into(),
             horizon,
             aftermath,
             last: None,
@@ -104,8 +92,7 @@ impl Faults {
 pub struct Context<'a> {
     /// The true time.
     pub now: Time,
-    /// What the run was made from.
-    pub setup: &'a Setup,
+
     /// The links between the actors.
     pub network: &'a mut Network,
     /// The source of chance.
@@ -139,7 +126,6 @@ impl Context<'_> {
     pub fn with_observer<'a>(&'a mut self, observer: &'a mut dyn Observer) -> Context<'a> {
         Context {
             now: self.now,
-            setup: self.setup,
             network: self.network,
             random: self.random,
             event_queue: self.event_queue,

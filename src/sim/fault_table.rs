@@ -1,10 +1,9 @@
 //! The one table of faults. Links, the editor, the search and the tests all read it.
 
-use super::choice::ClockSetting;
 use super::fault::{Extent, Fault, FaultKind, Route, Start, Target};
 use super::node::{ClientId, ServerId};
 use super::service::{Failover, LeaseClock, Profile};
-use super::setup::Setup;
+use super::setup::{Setup, Vigilance};
 use super::time::Duration;
 
 /// A row of the table of faults.
@@ -198,20 +197,17 @@ fn has_standby(profile: &Profile) -> bool {
 /// Whether a clock that is set ahead is one by which leases end. A monotonic clock cannot jump, but
 /// it can be slewed.
 fn can_end_lease_early(setup: &Setup, target: Target) -> bool {
-    let params = setup.params();
-    let is_set =
-        params.clock == ClockSetting::Slew || params.profile().lease_clock == LeaseClock::Wall;
-    is_set && target.client().is_some() == params.goes_by_client_clocks()
+    let profile = setup.profile();
+    let is_set = setup.slew.is_some() || profile.lease_clock == LeaseClock::Wall;
+    is_set && target.client().is_some() == profile.goes_by_client_clocks()
 }
 
 /// Whether a client goes by a clock that can be set back. Most clients never look at theirs.
 fn can_mislead_client(setup: &Setup, _: Target) -> bool {
-    let params = setup.params();
-    let is_set =
-        params.clock == ClockSetting::Slew || params.profile().client_clock == LeaseClock::Wall;
-    let looks =
-        setup.clients().map(|id| setup.job(id)).any(|job| job.check || job.abort_on_lease_loss);
-    params.goes_by_client_clocks() || is_set && (looks || params.is_timed_by_waiters())
+    let profile = setup.profile();
+    let is_set = setup.slew.is_some() || profile.client_clock == LeaseClock::Wall;
+    let looks = setup.clients.iter().any(|it| it.checks_lease || it.vigilance == Vigilance::Clock);
+    profile.goes_by_client_clocks() || is_set && (looks || profile.is_timed_by_waiters())
 }
 
 impl TargetKind {
@@ -280,8 +276,8 @@ impl Setup {
     /// All that a kind of fault can hit in this run.
     pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
         let rules = kind.rules();
-        let kinds = rules.targets.iter().filter(|_| (rules.applies)(&self.params().profile()));
-        kinds.flat_map(|kind| kind.all(self.params().clients, self.servers())).collect()
+        let kinds = rules.targets.iter().filter(|_| (rules.applies)(&self.profile()));
+        kinds.flat_map(|kind| kind.all(self.clients.count(), self.servers())).collect()
     }
 
     /// Those of them on which a search tries it.

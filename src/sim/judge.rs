@@ -1,6 +1,5 @@
 //! Judges a run from its events: what is stored, and what went wrong.
 
-use super::choice::Workload;
 use super::event::{Event, EventKind, GaveUp, Observer, Refusal, Write};
 use super::liveness::Liveness;
 use super::node::{ClientId, Period, Token, Version};
@@ -57,7 +56,7 @@ impl Judge {
         self.outcome.idle = self.liveness.longest_idle(end.at);
         self.outcome.missed = self.liveness.done.missing_before(end.open_period);
         // A standby that has lost its session queues again.
-        if end.workload != Workload::Update {
+        if end.requeues {
             self.outcome.dropped.clear();
         }
         self.outcome.waiting = end.waiting;

@@ -38,7 +38,7 @@ pub enum Message {
     ConnectionClosed,
     /// A client asks the storage for its value.
     Read {
-        /// Its token, if it is to mark the storage.
+        /// Its token, which a storage may remember.
         token: Option<Token>,
         /// Its lock value, if it is to leave it there.
         value: Option<LockValue>,

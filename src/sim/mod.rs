@@ -8,14 +8,12 @@ mod boundary;
 pub(crate) mod choice;
 mod client;
 mod clock;
-mod conflict;
 mod context;
 mod event;
 mod event_queue;
 mod fault;
 mod fault_table;
 mod judge;
-pub mod limits;
 mod liveness;
 mod message;
 mod monitor;
@@ -23,23 +21,18 @@ mod network;
 mod node;
 mod outcome;
 mod property;
+mod protocol;
 mod random;
-mod scenario;
 mod service;
 mod setup;
-mod starts;
 mod storage;
 mod time;
 mod trace;
+mod workload;
 mod world;
 
 pub use boundary::{Boundaries, Boundary};
-pub use choice::{
-    ClockSetting, JobOfA, Policy, Pool, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
-    SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
-};
 pub use clock::Ppm;
-pub use conflict::Conflict;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};
 pub use fault::{Anchor, Direction, Extent, Fault, FaultKind, FaultList, Route, Start, Target};
 pub use fault_table::{FaultRules, Frequency, TargetKind, Trial};
@@ -48,11 +41,18 @@ pub use monitor::{Monitor, Status};
 pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 pub use outcome::{Ending, Guarantee, Outcome, RunEnd};
 pub use property::{Amount, OutcomeClass, Proof, Property};
+pub use protocol::{
+    Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,
+    RenewMode, SessionRules, Since,
+};
 pub(crate) use random::SLOWEST_SEED;
-pub use scenario::Job;
-pub use service::{Failover, LeaseClock, Profile, Protocol, ServiceOption};
-pub use setup::{Params, Setup, SetupError};
-pub use starts::Starts;
+pub use service::{
+    Chubby, Consul, Etcd, Failover, Kubernetes, LeaseClock, Postgres, Profile, Redis, Redlock,
+    RenewalInterval, Service, ServiceKind, ShedLock, ZooKeeper,
+};
+pub use setup::{ClientSetup, Clients, Renewing, Setup, Vigilance};
+pub use storage::{Check, Policy};
 pub use time::{Duration, Time};
 pub use trace::{Span, SpanKind, Trace};
+pub use workload::{Release, Unlock, Workload, WorkloadKind};
 pub use world::{Activity, InjectionPoint, Onset, World};

@@ -1,12 +1,11 @@
 //! Watches a run, and ends it as soon as nothing can go wrong any more.
 
-use super::choice::{Unlock, Workload};
 use super::event::{Event, EventKind, Observer};
 use super::judge::Judge;
 use super::node::{ClientId, ClientSet};
 use super::outcome::{Ending, RunEnd};
 use super::property::Property;
-use super::setup::Params;
+use super::setup::Setup;
 
 /// What is known so far of whether a run goes wrong.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -49,14 +48,12 @@ pub struct Monitor {
 
 impl Monitor {
     /// Watches a run for one thing that can go wrong.
-    pub fn new(bad: Property, params: &Params) -> Monitor {
+    pub fn new(bad: Property, setup: &Setup) -> Monitor {
         Monitor {
             judge: Judge::default(),
             bad,
-            clients: params.clients.into(),
-            can_write_later: params.retry_job
-                || params.workload != Workload::Update
-                || params.unlock == Unlock::Early,
+            clients: setup.clients.count().into(),
+            can_write_later: !setup.workload.is_single_turn(),
             has_gaps: false,
             acquired: ClientSet::default(),
             sent: ClientSet::default(),

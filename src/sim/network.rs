@@ -4,7 +4,6 @@ use super::fault::Route;
 use super::message::{Envelope, Message};
 use super::node::{ClientId, Node, ServerId};
 use super::random::Random;
-use super::setup::Setup;
 use super::time::{Duration, Time};
 
 /// The links between clients and servers, and between clients and the storage.
@@ -27,10 +26,10 @@ pub struct Network {
 
 impl Network {
     /// A network on which nothing has been sent.
-    pub fn new(setup: &Setup) -> Network {
+    pub fn new(latency: Duration, jitter: Duration) -> Network {
         Network {
-            latency: setup.params().latency,
-            jitter: setup.params().jitter,
+            latency,
+            jitter,
             message_faults: Vec::new(),
             partitions: Vec::new(),
             last: Vec::new(),

@@ -2,9 +2,7 @@
 
 use serde::{Serialize, Serializer};
 
-use super::choice::{Policy, Workload};
 use super::node::{ClientId, Period};
-use super::setup::Params;
 use super::time::{Duration, Time};
 
 /// The facts about a run.
@@ -82,23 +80,6 @@ pub enum Guarantee {
     Always,
 }
 
-impl Params {
-    /// What the storage's check guarantees with this service.
-    pub fn guarantee(&self) -> Guarantee {
-        let profile = self.profile();
-        match self.storage {
-            // Both senders of a duplicate can have valid tokens.
-            Policy::Fencing if self.workload == Workload::Cron => Guarantee::None,
-            Policy::Fencing if self.fence_reads && profile.forgets => Guarantee::WithUniqueTokens,
-            Policy::Fencing if self.fence_reads || profile.can_check_tokens => Guarantee::Always,
-            Policy::Conditional | Policy::Value | Policy::Idempotent | Policy::Transaction => {
-                Guarantee::Always
-            }
-            Policy::Any | Policy::Fencing => Guarantee::None,
-        }
-    }
-}
-
 fn stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::Error> {
     match stored {
         Some(client) => to.collect_str(&format_args!("from {client}")),
@@ -128,8 +109,8 @@ pub struct RunEnd {
     pub at: Time,
     /// Why.
     pub ending: Ending,
-    /// What the clients did with the lock.
-    pub workload: Workload,
+    /// Whether a waiter that loses its session gets another chance, whatever its options.
+    pub requeues: bool,
     /// The first period of a scheduled job that is not decided.
     pub open_period: Option<Period>,
     /// Who waits for the lock for ever.

@@ -2,12 +2,13 @@
 
 use serde::Serialize;
 
-use super::choice::{Workload, choices};
+use super::choice::choices;
 use super::event::Observer as _;
 use super::judge::{Judge, Overlaps};
 use super::outcome::{Ending, Outcome};
 use super::time::Duration;
 use super::trace::Trace;
+use super::workload::WorkloadKind;
 
 choices! {
     /// Something that can go wrong in a run, the worst first. Its word is its name for a search.
@@ -114,19 +115,19 @@ impl Property {
     }
 
     /// The worst that can happen in a workload.
-    pub fn worst(workload: Workload) -> Property {
+    pub fn worst(workload: WorkloadKind) -> Property {
         match workload {
-            Workload::Update | Workload::Leader => Property::LostUpdate,
-            Workload::Cron => Property::Duplicate,
+            WorkloadKind::Update | WorkloadKind::Leader => Property::LostUpdate,
+            WorkloadKind::Cron => Property::Duplicate,
         }
     }
 
     /// Whether it can happen in a workload at all.
-    pub fn applies_to(self, workload: Workload) -> bool {
+    pub fn applies_to(self, workload: WorkloadKind) -> bool {
         match self {
-            Property::LostUpdate | Property::Overwritten => workload != Workload::Cron,
-            Property::Duplicate | Property::MissedJob => workload == Workload::Cron,
-            Property::Stepdown => workload == Workload::Leader,
+            Property::LostUpdate | Property::Overwritten => workload != WorkloadKind::Cron,
+            Property::Duplicate | Property::MissedJob => workload == WorkloadKind::Cron,
+            Property::Stepdown => workload == WorkloadKind::Leader,
             Property::LeaseOverlap
             | Property::LateWrite
             | Property::Stuck

@@ -1,19 +1,80 @@
 //! The storage that the clients write to.
 
-use super::choice::Policy;
+use super::choice::choices;
 use super::event::{EventKind, Refusal, Write};
 use super::liveness::Periods;
 use super::node::{ClientId, LockValue, Token, Version};
-use super::setup::Setup;
+
+choices! {
+    /// What the storage asks of a write.
+    Policy {
+        /// Nothing: every write is accepted.
+        Any = "any",
+        /// A token no lower than the highest it has seen.
+        Fencing = "fencing",
+        /// That the writer has read the version that is stored.
+        Conditional = "conditional",
+        /// That nobody has left another lock value since the writer left its own.
+        Value = "value",
+        /// That no message with the same idempotency key has arrived before.
+        Idempotent = "idempotent",
+        /// That the writer still has its lock, which is in the same database.
+        Transaction = "transaction",
+    }
+}
+
+/// What the storage checks, with the options of that check.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Check {
+    /// See [`Policy::Any`].
+    #[default]
+    Nothing,
+    /// See [`Policy::Fencing`].
+    Fencing {
+        /// Whether clients show their token when they read, too.
+        on_reads: bool,
+        /// Whether the storage asks the lock service about a token, and does not compare it.
+        asks_service: bool,
+    },
+    /// See [`Policy::Conditional`].
+    Version,
+    /// See [`Policy::Value`].
+    LockValue,
+    /// See [`Policy::Idempotent`].
+    IdempotencyKey,
+    /// See [`Policy::Transaction`].
+    Transaction,
+}
+
+impl Check {
+    /// Which check it is, without its options.
+    pub fn policy(self) -> Policy {
+        match self {
+            Check::Nothing => Policy::Any,
+            Check::Fencing { .. } => Policy::Fencing,
+            Check::Version => Policy::Conditional,
+            Check::LockValue => Policy::Value,
+            Check::IdempotencyKey => Policy::Idempotent,
+            Check::Transaction => Policy::Transaction,
+        }
+    }
+
+    /// Whether the token of a read counts as seen.
+    pub fn fences_reads(self) -> bool {
+        matches!(self, Check::Fencing { on_reads: true, .. })
+    }
+
+    fn asks_service(self) -> bool {
+        matches!(self, Check::Fencing { asks_service: true, .. } | Check::Transaction)
+    }
+}
 
 /// One value, and what the storage knows to judge the next write by.
 ///
 /// The check and the write are one step: nothing comes between them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Storage {
-    policy: Policy,
-    /// Whether it asks the lock service about a token instead of comparing it with others.
-    asks_service: bool,
+    check: Check,
     value: Option<ClientId>,
     version: Version,
     highest: Token,
@@ -27,11 +88,9 @@ pub struct Storage {
 
 impl Storage {
     /// An empty storage.
-    pub fn new(setup: &Setup) -> Storage {
-        let params = setup.params();
+    pub fn new(check: Check) -> Storage {
         Storage {
-            policy: params.storage,
-            asks_service: params.profile().can_check_tokens,
+            check,
             value: None,
             version: Version::default(),
             highest: Token::default(),
@@ -60,7 +119,7 @@ impl Storage {
         token: Option<Token>,
         value: Option<LockValue>,
     ) -> (Option<ClientId>, Version) {
-        self.see(token);
+        self.see(token.filter(|_| self.check.fences_reads()));
         self.lock_value = value.or(self.lock_value);
         (self.value, self.version)
     }
@@ -68,9 +127,7 @@ impl Storage {
     /// Takes or refuses a write. `vouched` is what the lock service says about its token. If that
     /// matters and nobody answers, the write waits, and there is no verdict yet.
     pub fn write(&mut self, write: Write, vouched: Option<bool>) -> Option<EventKind> {
-        let asks = self.policy == Policy::Fencing && self.asks_service
-            || self.policy == Policy::Transaction;
-        if asks && vouched.is_none() {
+        if self.check.asks_service() && vouched.is_none() {
             self.waiting.push(write);
             return None;
         }
@@ -92,13 +149,15 @@ impl Storage {
 
     fn refusal(&self, write: &Write, vouched: bool) -> Option<Refusal> {
         let (highest, version, value) = (self.highest, self.version, self.lock_value);
-        match self.policy {
+        match self.check.policy() {
             Policy::Any => None,
             Policy::Transaction => (!vouched).then_some(Refusal::Transaction),
             Policy::Idempotent => {
                 write.period.filter(|it| self.received.contains(*it)).map(|_| Refusal::Duplicate)
             }
-            Policy::Fencing if self.asks_service => (!vouched).then_some(Refusal::Sequencer),
+            Policy::Fencing if self.check.asks_service() => {
+                (!vouched).then_some(Refusal::Sequencer)
+            }
             // A holder may write often, so its own token is let through again and again.
             Policy::Fencing => {
                 let low = write.token.is_none_or(|token| token < highest);
@@ -116,19 +175,8 @@ impl Storage {
 mod tests {
     use super::*;
     use crate::sim::time::Time;
-    use crate::sim::{Params, ServiceKind};
 
-    fn storage(storage: Policy) -> Storage {
-        let service = match storage {
-            Policy::Value => ServiceKind::Redis,
-            Policy::Transaction => ServiceKind::Postgres,
-            Policy::Any | Policy::Fencing | Policy::Conditional | Policy::Idempotent => {
-                ServiceKind::Chubby
-            }
-        };
-        let params = Params { service, storage, ..Params::default() };
-        Storage::new(&Setup::new(params).expect("a possible storage"))
-    }
+    const FENCING: Check = Check::Fencing { on_reads: true, asks_service: false };
 
     const LOW: Token = Token::FIRST;
 
@@ -146,7 +194,7 @@ mod tests {
 
     #[test]
     fn with_fencing_a_lower_token_is_refused_and_an_equal_one_is_not() {
-        let mut storage = storage(Policy::Fencing);
+        let mut storage = Storage::new(FENCING);
         let (high, base) = (LOW.next(), Version::default());
         assert_eq!(refused(&mut storage, write(ClientId::B, high, base)), None);
         assert_eq!(refused(&mut storage, write(ClientId::B, high, base)), None);
@@ -157,7 +205,7 @@ mod tests {
 
     #[test]
     fn a_token_that_came_with_a_read_counts_as_seen() {
-        let mut storage = storage(Policy::Fencing);
+        let mut storage = Storage::new(FENCING);
         storage.read(Some(LOW.next()), None);
         let why = refused(&mut storage, write(ClientId::A, LOW, Version::default()));
         assert_eq!(why, Some(Refusal::Token { highest: LOW.next() }));
@@ -165,7 +213,7 @@ mod tests {
 
     #[test]
     fn without_a_check_every_write_is_taken() {
-        let mut storage = storage(Policy::Any);
+        let mut storage = Storage::new(Check::Nothing);
         let base = Version::default();
         storage.write(write(ClientId::B, LOW.next(), base), Some(true));
         storage.write(write(ClientId::A, LOW, base), Some(false));
@@ -174,7 +222,7 @@ mod tests {
 
     #[test]
     fn with_conditional_writes_the_first_of_two_writers_wins() {
-        let mut storage = storage(Policy::Conditional);
+        let mut storage = Storage::new(Check::Version);
         let base = Version::default();
         assert_eq!(refused(&mut storage, write(ClientId::A, LOW, base)), None);
         let why = refused(&mut storage, write(ClientId::B, LOW.next(), base));
@@ -183,7 +231,7 @@ mod tests {
 
     #[test]
     fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
-        let mut storage = storage(Policy::Value);
+        let mut storage = Storage::new(Check::LockValue);
         let base = Version::default();
         let [a, b] = [ClientId::A, ClientId::B].map(|client| write(client, LOW, base));
         storage.read(None, a.value);

@@ -7,11 +7,9 @@ mod ending;
 mod faults;
 mod injection;
 mod polling;
-mod schedule;
 
 use std::sync::Arc;
 
-use super::choice::Workload;
 use super::client::Client;
 use super::context::{Context, Faults};
 use super::event::{EventKind, Observer, Write};
@@ -20,18 +18,26 @@ use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
 use super::node::{Attempt, ClientId, Node, Period, ServerId};
+use super::protocol::LockService;
 use super::random::Random;
-use super::service::LockService;
+use super::service::Profile;
 use super::setup::Setup;
 use super::storage::Storage;
-use super::time::Time;
+use super::time::{Duration, Time};
+use super::workload::{Progress, Workload};
 pub use injection::{Activity, InjectionPoint, Onset};
-use schedule::Schedule;
+
+/// All that never changes during a run.
+#[derive(PartialEq, Eq, Debug)]
+struct Constants {
+    setup: Setup,
+    profile: Profile,
+}
 
 /// The actors of a run and what lies between them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct World {
-    setup: Arc<Setup>,
+    constants: Arc<Constants>,
     now: Time,
     event_queue: EventQueue,
     faults: Faults,
@@ -41,7 +47,7 @@ pub struct World {
     storage: Storage,
     clients: Vec<Client>,
     attempts: [Attempt; ClientId::MOST],
-    schedule: Schedule,
+    progress: Progress,
     /// How many outages the lock service is in at the same time.
     outages: u8,
     /// How many steps the run has taken.
@@ -51,31 +57,42 @@ pub struct World {
 impl World {
     /// The world before anything has happened.
     pub fn new(setup: Setup) -> World {
+        let (profile, clients) = (setup.profile(), setup.clients.count());
+        let round = match setup.workload {
+            Workload::Update { .. } => Duration::ZERO,
+            Workload::Cron { every, .. } => every,
+            Workload::Leader { .. } => {
+                setup.longest_work()
+                    + setup.interval.unwrap_or_default()
+                    + setup.deadline.unwrap_or_default()
+            }
+        };
+        let (options, hold) = (setup.lock_options(ClientId::A), setup.workload.hold());
         let mut world = World {
-            setup: Arc::new(setup),
+            constants: Arc::new(Constants { setup, profile }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
-            faults: Faults::new(&setup),
-            network: Network::new(&setup),
-            random: Random::new(setup.params().seed),
-            service: LockService::new(&setup),
-            storage: Storage::new(&setup),
-            schedule: Schedule::default(),
+            faults: Faults::new(&setup.faults, profile.finite_lease() + round, setup.last_start()),
+            network: Network::new(setup.latency, setup.jitter),
+            random: Random::new(setup.seed),
+            service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
+            storage: Storage::new(setup.check),
+            progress: Progress::new(setup.workload),
             outages: 0,
             steps: 0,
             attempts: [Attempt::FIRST; ClientId::MOST],
-            clients: Vec::with_capacity(usize::from(setup.params().clients)),
+            clients: Vec::with_capacity(clients.into()),
         };
         world.faults.schedule(&mut world.event_queue, |start| match start {
             Start::At(time) => Some(time),
             Start::After { .. } => None,
         });
-        if setup.params().workload == Workload::Cron {
+        if setup.workload.period().is_some() {
             world.event_queue.schedule(setup.first_start(), Scheduled::PeriodBegins(Period::FIRST));
         }
-        for id in setup.clients() {
+        for id in setup.client_ids() {
             let observer = &mut ();
-            let client = world.with(observer, |_, context| Client::new(id, context));
+            let client = world.with(observer, |_, context| Client::new(id, &setup, context));
             world.clients.push(client);
         }
         world
@@ -119,6 +136,41 @@ impl World {
             }
         }
         true
+    }
+
+    fn setup(&self) -> &Setup {
+        &self.constants.setup
+    }
+
+    fn profile(&self) -> &Profile {
+        &self.constants.profile
+    }
+
+    /// Whether it is decided that no more periods begin. A fault in the link would have put that
+    /// off, so a search cannot add one any more.
+    pub fn is_closing(&self) -> bool {
+        self.progress.schedule().is_some_and(|schedule| schedule.is_closed)
+    }
+
+    fn begin_period(&mut self, period: Period, observer: &mut dyn Observer) {
+        let Some((schedule, every)) = self.progress.schedule().zip(self.setup().workload.period())
+        else {
+            return;
+        };
+        self.progress = Progress::Cron(schedule.advanced(period, self.now, self));
+        if self.is_closing() {
+            return;
+        }
+        self.with(observer, |actors, context| {
+            let (setup, now) = (&actors.constants.setup, context.now);
+            context.emit(Node::Storage, EventKind::PeriodBegan { period });
+            for id in setup.client_ids() {
+                let due = now + setup.clients[id].start.since(setup.first_start());
+                context.set_timer(id, due, Timer::Due(period));
+                context.faults.extend_horizon(due);
+            }
+            context.event_queue.schedule(now + every, Scheduled::PeriodBegins(period.next()));
+        });
     }
 
     /// When the run ends at the latest. It waits for a keepalive that frees the lock.
@@ -186,7 +238,6 @@ impl World {
     ) -> T {
         let mut context = Context {
             now: self.now,
-            setup: &self.setup,
             network: &mut self.network,
             random: &mut self.random,
             event_queue: &mut self.event_queue,
@@ -195,6 +246,7 @@ impl World {
             observer,
         };
         let mut actors = Actors {
+            constants: &self.constants,
             service: &mut self.service,
             storage: &mut self.storage,
             clients: &mut self.clients,
@@ -205,6 +257,7 @@ impl World {
 }
 
 struct Actors<'a> {
+    constants: &'a Constants,
     service: &'a mut LockService,
     storage: &'a mut Storage,
     clients: &'a mut Vec<Client>,

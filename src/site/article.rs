@@ -32,8 +32,10 @@ struct Figure {
 
 impl Article {
     fn figure(&self, query: &'static str) -> Figure {
-        let scene =
-            Scene { place: Place::Beside, ..Scene::new(Query::parse(query).0.setup(), None) };
+        let scene = Scene {
+            place: Place::Beside,
+            ..Scene::new(Query::parse(query).0.params.settled(), None)
+        };
         let name =
             if query.is_empty() { "usual".into() } else { query.replace(['=', '&', '.'], "-") };
         let (file, picture) = (format!("runs/{name}.svg"), scene.still(WIDTH));

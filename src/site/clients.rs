@@ -8,7 +8,7 @@ use super::conformance::{range, seconds};
 use crate::conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
 use crate::link::Query;
 use crate::show::words::service_name;
-use crate::sim::{ServiceKind, Workload};
+use crate::sim::{ServiceKind, WorkloadKind};
 
 /// A section of the page about real servers.
 #[derive(Template)]
@@ -32,7 +32,11 @@ impl<'a> ClientRuns<'a> {
     pub fn of(cases: &'a [Case]) -> ClientRuns<'a> {
         let cases = cases.iter().filter(|case| !case.runs.is_empty()).map(|case| {
             let query = Query::parse(&case.query).0;
-            ComparedCase { case, query, model: Prediction::of(&query.setup(), case.seconds) }
+            ComparedCase {
+                case,
+                query,
+                model: Prediction::of(&query.params.settled(), case.seconds),
+            }
         });
         ClientRuns { cases: cases.collect() }
     }

@@ -6,9 +6,9 @@ use super::clients::{self, ClientRuns};
 use crate::conformance::clients::Case;
 use crate::conformance::{CellResult, LengthResult, Results, Tally};
 use crate::explore::table::{best_check, rows};
-use crate::link::Query;
+use crate::link::{Params, Query, Scenario};
 use crate::show::words::{list, policy_name, program_name, scenario_name, service_name};
-use crate::sim::{Params, Policy, Scenario, ServiceKind, Workload};
+use crate::sim::{Policy, ServiceKind, WorkloadKind};
 
 #[derive(Template)]
 #[template(path = "conformance.html")]
@@ -107,7 +107,7 @@ impl Section<'_> {
     /// difference to the lock, so lengths that are the same in the model are merged.
     fn lengths(&self) -> Vec<(String, Vec<LengthResult>)> {
         let mut groups = Vec::new();
-        for scenario in rows(Workload::Update) {
+        for scenario in rows(WorkloadKind::Update) {
             let cells: Vec<_> =
                 self.cells.iter().filter(|it| it.scenario == scenario.word()).collect();
             for cells in cells.chunk_by(|one, other| one.lease == other.lease) {

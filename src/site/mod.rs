@@ -71,7 +71,7 @@ fn runs_of_chance() -> String {
         "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
     ];
     let runs = links.map(|link| {
-        let lines = log(&Trace::of(Query::parse(link).0.setup()));
+        let lines = log(&Trace::of(Query::parse(link).0.params.settled().setup()));
         let steps =
             lines.iter().map(|line| format!("{}{}", unbroken(&instant(line.at)), line.text));
         json!({ "link": link, "steps": steps.collect::<Vec<String>>() })

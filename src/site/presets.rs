@@ -6,8 +6,8 @@ use leptos::prelude::*;
 
 use crate::app::Figure;
 use crate::explore::table::cells;
-use crate::link::{Query, Quiz, Subject};
-use crate::sim::{Params, Policy};
+use crate::link::{Params, Query, Quiz, Subject};
+use crate::sim::Policy;
 
 /// Each service in each scenario, also with fencing tokens if it has them. The names are those that
 /// `assets/v1/still.js` asks for.

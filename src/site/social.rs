@@ -2,9 +2,9 @@
 
 use resvg::tiny_skia::Pixmap;
 
+use crate::link::Params;
 use crate::show::export::pixels;
 use crate::show::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
-use crate::sim::Setup;
 
 /// The size of a link preview, in pixels.
 const SIZE: (u32, u32) = (1200, 630);
@@ -19,7 +19,7 @@ pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
 
 /// The link preview as SVG: the site's name, the usual run, and how that ends.
 fn social() -> String {
-    let scene = Scene::new(Setup::default(), None);
+    let scene = Scene::new(Params::default(), None);
     let (width, height) = (f64::from(SIZE.0), f64::from(SIZE.1));
     let run = scene.still(width - 2.0 * MARGIN);
     let text = |words: &str, y: f64, size: i32, is_bold: bool, ink: Ink| {

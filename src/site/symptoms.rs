@@ -46,7 +46,7 @@ impl Symptom {
 pub struct Symptoms;
 
 fn verdict_of(query: &str) -> Verdict {
-    verdict(&Run::of(Query::parse(query).0.setup()))
+    verdict(&Run::of(Query::parse(query).0.params.settled()))
 }
 
 /// All symptoms. The model says how each run ends.

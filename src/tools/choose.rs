@@ -7,9 +7,9 @@ mod system;
 pub use highlight::{Syntax, highlight};
 pub use system::{Have, Stake, System, Target};
 
-use crate::link::{Ask, Query};
+use crate::link::{Ask, Params, Query, Scenario, ranges};
 use crate::show::phrases::seconds;
-use crate::sim::{ClientId, Duration, Params, Policy, Scenario, ServiceKind, Workload, limits};
+use crate::sim::{ClientId, Duration, Policy, ServiceKind, WorkloadKind};
 
 /// What we recommend for a system.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -30,8 +30,9 @@ impl Advice {
     /// A warning, if the code does not renew its lease and the reader's work outlasts that.
     pub fn warning(&self, reader: &Params) -> Option<String> {
         let work = if reader.is_pause_work() { reader.pause } else { reader.work };
-        let run =
-            self.run.filter(|run| run.has_lease() && !run.has_renewals() && run.lease <= work)?;
+        let run = self
+            .run
+            .filter(|run| run.profile().has_lease() && !run.has_renewals() && run.lease <= work)?;
         Some(format!(
             "Raise the lease before you use this code. It does not renew its {}, and your work takes {}.",
             seconds(run.lease),
@@ -45,7 +46,12 @@ impl Advice {
         let (work, pause) =
             if reader.is_pause_work() { (pause, Duration::ZERO) } else { (work, pause) };
         let mut query = Query {
-            params: Params { lease, work, pause, ..self.run.filter(Params::has_lease)? },
+            params: Params {
+                lease,
+                work,
+                pause,
+                ..self.run.filter(|it| it.profile().has_lease())?
+            },
             ..Query::default()
         };
         query.view.ask = Ask::parse("lease");
@@ -55,9 +61,10 @@ impl Advice {
 
 /// The lease for [`choose`]: the reader's, or twice the work and the freeze if their lock has none.
 pub fn timeout(have: Have, params: &Params) -> Duration {
-    let own = params.lease.finite().filter(|_| params.has_lease() && have != Have::Postgres);
+    let own =
+        params.lease.finite().filter(|_| params.profile().has_lease() && have != Have::Postgres);
     let ample = ((params.work + params.pause) * 2).round_up(Duration::from_secs(1));
-    own.unwrap_or(ample.clamp(*limits::LEASE.start(), *limits::LEASE.end()))
+    own.unwrap_or(ample.clamp(*ranges::LEASE.start(), *ranges::LEASE.end()))
 }
 
 /// Recommends a lock and a check. The code has the reader's lease, rounded up to its library's unit.
@@ -262,25 +269,25 @@ fn example(service: ServiceKind, storage: Policy, lease: Duration) -> Params {
         lease,
         ..Params::default()
     };
-    if !params.has_lease() {
+    if !params.profile().has_lease() {
         // The code's timeout ends the session of a client that is still at work.
         return Params { scenario: Scenario::Revoke, work: Duration::from_secs(2), ..params };
     }
-    let takeover =
-        params.finite_lease() + params.profile().handover.saturating_sub(Duration::from_secs(2));
-    Params { pause: (takeover + Duration::from_secs(6)).min(*limits::PAUSE.end()), ..params }
+    let takeover = params.profile().finite_lease()
+        + params.setup().handover().saturating_sub(Duration::from_secs(2));
+    Params { pause: (takeover + Duration::from_secs(6)).min(*ranges::PAUSE.end()), ..params }
 }
 
 /// The same freeze in a scheduled job. B tries when A's lease is over, and does the job too.
 fn repeated_job(freeze: Params) -> Params {
     // A waiter that times the lease itself cannot take over at its first try. Its timer is late instead.
-    let freeze = if freeze.is_timed_by_waiters() {
+    let freeze = if freeze.profile().is_timed_by_waiters() {
         Params { scenario: Scenario::Late, ..freeze }
     } else {
         freeze
     };
     let starts =
         freeze.starts.with(ClientId::B, freeze.pause.saturating_sub(Duration::from_secs(3)));
-    let every = (freeze.pause * 2).clamp(freeze.every, *limits::EVERY.end());
-    Params { workload: Workload::Cron, starts, every, ..freeze }
+    let every = (freeze.pause * 2).clamp(freeze.every, *ranges::EVERY.end());
+    Params { workload: WorkloadKind::Cron, starts, every, ..freeze }
 }

@@ -41,20 +41,20 @@ pub async fn run(Selection { services, sample }: Selection) -> Result<()> {
         serde_json::from_slice(&fs::read(RECORD)?).context("clients.json is not in order")?;
     let mut chosen = Vec::new();
     for (place, case) in record.iter().enumerate() {
-        let setup = crate::claims::read(&case.query)?;
-        if services.is_empty() || services.iter().any(|it| it == setup.params().service.word()) {
-            chosen.push((place, case.clone(), setup, Prediction::of(&setup, case.seconds)));
+        let params = crate::claims::read(&case.query)?;
+        if services.is_empty() || services.iter().any(|it| it == params.service.word()) {
+            chosen.push((place, case.clone(), params, Prediction::of(&params, case.seconds)));
         }
     }
     if sample {
-        chosen.dedup_by_key(|(_, _, setup, _)| setup.params().service);
+        chosen.dedup_by_key(|(_, _, params, _)| params.service);
     }
     let (sandbox, starting) = (&Sandbox::new()?, &Mutex::new(()));
     let rounds = 0..if sample { 1 } else { crate::REPEAT };
-    let runs = rounds.flat_map(|_| &chosen).map(|(place, case, setup, model)| async move {
+    let runs = rounds.flat_map(|_| &chosen).map(|(place, case, params, model)| async move {
         // Several starts at once would disturb the runs that go on.
         let turn = starting.lock().await;
-        let trial = Trial::prepare(sandbox, case, *setup).await.context(case.query.clone())?;
+        let trial = Trial::prepare(sandbox, case, *params).await.context(case.query.clone())?;
         drop(turn);
         anyhow::Ok((*place, model, trial.measure().await))
     });

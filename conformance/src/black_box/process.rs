@@ -7,7 +7,7 @@ use std::process::Stdio;
 
 use anyhow::{Context as _, Result, ensure};
 use lock_simulator::conformance::clients::{Action, Milestone, Variant};
-use lock_simulator::sim::{ClientId, Direction, Duration, FaultKind, Pool, Setup};
+use lock_simulator::sim::{ClientId, Duration, Extent, FaultKind, Target};
 use rustix::process::{Pid, Signal, kill_process_group};
 use serde::Serialize;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
@@ -19,6 +19,7 @@ use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 use crate::servers::START;
 use crate::time::{Stamp, real};
+use lock_simulator::link::{Params, Pool};
 
 /// What a script is told. Lengths are in seconds.
 #[derive(Serialize)]
@@ -57,13 +58,12 @@ impl Script {
     /// Starts a client, and waits until it is ready to ask for the lock.
     pub async fn start(
         sandbox: &Sandbox,
-        setup: &Setup,
+        params: &Params,
         variant: Option<Variant>,
         name: ClientId,
         server: SocketAddr,
         log: UnboundedSender<(Stamp, Milestone)>,
     ) -> Result<Script> {
-        let params = setup.params();
         let proxy = Proxy::open(sandbox.ip(), server, real(params.latency)).await?;
         let settings = Settings {
             name,
@@ -75,7 +75,7 @@ impl Script {
             hold: seconds(params.hold),
             every: seconds(params.every),
             keepalive: seconds(params.keepalive),
-            skew: skew(setup, name),
+            skew: skew(params, name),
             storage: params.storage.word(),
             is_pooled: params.pool == Pool::Transaction,
             uses_database_time: params.dbtime,
@@ -149,9 +149,9 @@ fn seconds(length: Duration) -> f64 {
     real(length).as_secs_f64()
 }
 
-fn skew(setup: &Setup, name: ClientId) -> f64 {
+fn skew(params: &Params, name: ClientId) -> f64 {
     let mut sum = 0.0;
-    for fault in setup.faults().iter() {
+    for fault in params.setup().faults.iter() {
         if let Extent::By(by) = fault.extent
             && fault.target == Target::Client(name)
         {

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use lock_simulator::conformance::clients::{Case, Measurement, Milestone, Timeline};
-use lock_simulator::sim::{ClientId, FaultKind, Pool, ServiceKind, ServiceOption, Setup, Time};
+use lock_simulator::sim::{ClientId, FaultKind, ServiceKind, Time};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
@@ -17,6 +17,7 @@ use crate::sandbox::Sandbox;
 use crate::servers::postgres::Postgres;
 use crate::servers::{Needs, START, Servers, consul, kubernetes};
 use crate::time::{Stamp, real, sleep_until};
+use lock_simulator::link::{Params, Pool, ServiceOption};
 
 /// The servers of a run.
 enum Backend {
@@ -28,26 +29,26 @@ enum Backend {
 }
 
 impl Backend {
-    async fn start(sandbox: &Sandbox, setup: &Setup) -> Result<(Backend, SocketAddr)> {
+    async fn start(sandbox: &Sandbox, params: &Params) -> Result<(Backend, SocketAddr)> {
         fn untouched((servers, address): (impl Any, SocketAddr)) -> (Backend, SocketAddr) {
             (Backend::Untouched { _servers: Box::new(servers) }, address)
         }
-        Ok(match setup.params().service {
+        Ok(match params.service {
             ServiceKind::Kubernetes => untouched(kubernetes::start(sandbox).await?),
             ServiceKind::Consul => untouched(consul::start(sandbox).await?),
             ServiceKind::Postgres | ServiceKind::ShedLock => {
                 let mut postgres = Postgres::start(sandbox).await?;
-                if setup.faults().iter().any(|it| it.kind == FaultKind::Failover) {
+                if params.setup().faults.iter().any(|it| it.kind == FaultKind::Failover) {
                     postgres.add_standby(sandbox).await?;
                 }
-                if setup.params().pool == Pool::Transaction {
+                if params.pool == Pool::Transaction {
                     postgres.add_pool(sandbox).await?;
                 }
                 let address = postgres.address();
                 (Backend::Postgres(Box::new(postgres)), address)
             }
             ServiceKind::Redis | ServiceKind::ZooKeeper => {
-                let servers = Servers::start(sandbox, Needs::of(setup)).await?;
+                let servers = Servers::start(sandbox, Needs::of(params)).await?;
                 let address = *servers.addresses().first().context("there is no server")?;
                 untouched((servers, address))
             }
@@ -69,7 +70,7 @@ impl Backend {
 pub struct Trial<'a> {
     sandbox: &'a Sandbox,
     case: &'a Case,
-    setup: Setup,
+    params: Params,
     clients: Vec<Script>,
     backend: Backend,
     log: mpsc::UnboundedReceiver<(Stamp, Milestone)>,
@@ -77,17 +78,22 @@ pub struct Trial<'a> {
 
 impl<'a> Trial<'a> {
     /// Starts the servers and the clients.
-    pub async fn prepare(sandbox: &'a Sandbox, case: &'a Case, setup: Setup) -> Result<Trial<'a>> {
-        let starting = timeout(START, Backend::start(sandbox, &setup));
+    pub async fn prepare(
+        sandbox: &'a Sandbox,
+        case: &'a Case,
+        params: Params,
+    ) -> Result<Trial<'a>> {
+        let starting = timeout(START, Backend::start(sandbox, &params));
         let (backend, address) = starting.await.context("the server does not answer")??;
         let (sender, log) = mpsc::unbounded_channel();
         let mut clients = Vec::new();
-        for name in setup.clients() {
+        for name in params.setup().client_ids() {
             clients.push(
-                Script::start(sandbox, &setup, case.variant, name, address, sender.clone()).await?,
+                Script::start(sandbox, &params, case.variant, name, address, sender.clone())
+                    .await?,
             );
         }
-        Ok(Trial { sandbox, case, setup, clients, backend, log })
+        Ok(Trial { sandbox, case, params, clients, backend, log })
     }
 
     /// Carries the run out. From here on it counts, whatever goes wrong.
@@ -106,7 +112,7 @@ impl<'a> Trial<'a> {
     }
 
     async fn watch(&mut self) -> Result<Timeline> {
-        let params = *self.setup.params();
+        let params = self.params;
         if params.has_option(ServiceOption::Tick) {
             // The model begins at a tick, and ZooKeeper counts its ticks on the monotonic clock.
             sleep_until(Stamp::now().round_up(real(params.tick))).await;
@@ -115,7 +121,7 @@ impl<'a> Trial<'a> {
         // Programs take a while to start, so time counts from the moment when A has the lock.
         let first = timeout(START, self.log.recv()).await.ok().flatten();
         let first @ (start, _) = first.context("A does not get the lock")?;
-        for (at, operation) in schedule::of(&self.setup, self.case.variant)? {
+        for (at, operation) in schedule::of(&self.params, self.case.variant)? {
             sleep_until(start.after(real(at.since(Time::ZERO)))).await;
             self.carry_out(operation).await?;
         }

@@ -2,7 +2,8 @@
 
 use anyhow::{Result, bail};
 use lock_simulator::conformance::clients::Variant;
-use lock_simulator::sim::{ClientId, FaultKind, Setup, Start, Time};
+use lock_simulator::link::Params;
+use lock_simulator::sim::{ClientId, FaultKind, Start, Target, Time};
 use rustix::process::Signal;
 
 /// Something that the harness does to a client or a server.
@@ -18,10 +19,11 @@ pub enum Operation {
 }
 
 /// All operations after A has got the lock, in order.
-pub fn of(setup: &Setup, variant: Option<Variant>) -> Result<Vec<(Time, Operation)>> {
-    let asks = setup.clients().skip(1).map(|it| (setup.params().starts.of(it), Operation::Ask(it)));
+pub fn of(params: &Params, variant: Option<Variant>) -> Result<Vec<(Time, Operation)>> {
+    let asks =
+        params.setup().client_ids().skip(1).map(|it| (params.starts.of(it), Operation::Ask(it)));
     let mut all: Vec<_> = asks.collect();
-    for fault in setup.faults().iter() {
+    for fault in params.setup().faults.iter() {
         let Start::At(at) = fault.start else {
             bail!("these clients are seen from outside, so a fault has to start at a time");
         };
@@ -46,7 +48,7 @@ pub fn of(setup: &Setup, variant: Option<Variant>) -> Result<Vec<(Time, Operatio
                     fault.extent.length().map(|length| (at + length, Operation::Restore(client))),
                 );
             }
-            (FaultKind::Outage, _) => all.extend(setup.clients().flat_map(|client| {
+            (FaultKind::Outage, _) => all.extend(params.setup().client_ids().flat_map(|client| {
                 [(at, Operation::Cut(client)), (at + length, Operation::Restore(client))]
             })),
             (FaultKind::Revoke, Target::Client(client)) => {

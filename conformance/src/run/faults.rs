@@ -2,13 +2,14 @@
 
 use anyhow::{Result, bail};
 use lock_simulator::sim::{
-    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId, Start,
+    Anchor, ClientId, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId, Start, Target,
 };
 
 use super::{Due, Stage};
 use crate::proxy::Proxy;
 use crate::servers::Servers;
 use crate::time::{Stamp, real};
+use lock_simulator::link::faults;
 
 impl Stage {
     fn note(&mut self, actor: Node, kind: EventKind) {
@@ -103,7 +104,7 @@ impl Stage {
             }
             (FaultKind::Failover, _) => {
                 let first = Node::Server(ServerId::FIRST);
-                let what = match self.setup.params().profile().protocol {
+                let what = match self.params.profile().protocol {
                     Protocol::Keys(rules) => {
                         EventKind::Promoted { behind: rules.lag.unwrap_or_default() }
                     }

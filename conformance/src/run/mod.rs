@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use lock_simulator::sim::{
-    self, Anchor, ClientId, EventKind, Fault, Node, Protocol, Setup, Start, Time, Trace,
+    self, Anchor, ClientId, EventKind, Fault, Node, Protocol, Start, Time, Trace,
 };
 use tokio::sync::mpsc;
 use tokio::time::timeout;
@@ -26,6 +26,7 @@ use crate::sandbox::Sandbox;
 use crate::servers::Servers;
 use crate::storage::Storage;
 use crate::time::{Stamp, real, sleep_until};
+use lock_simulator::link::Params;
 pub use process::CLIENT;
 use process::{Heard, Process};
 use record::Record;
@@ -74,14 +75,14 @@ const TRIES: u32 = 5;
 /// or if the machine is too busy.
 pub async fn run(
     sandbox: &Sandbox,
-    setup: Setup,
+    params: Params,
     lock: &str,
     servers: impl AsyncFn() -> Result<Shared>,
 ) -> Result<Observed> {
     for attempt in 0..TRIES {
         let servers = servers().await?;
         let stalls = Stalls::watch();
-        let observed = once(sandbox, &servers, setup, &format!("{lock}-{attempt}")).await;
+        let observed = once(sandbox, &servers, params, &format!("{lock}-{attempt}")).await;
         let still = stalls.longest();
         if still <= STILL {
             return Ok(Observed { stalls: attempt, ..observed? });
@@ -91,8 +92,8 @@ pub async fn run(
     bail!("the machine is too busy: it stood still during each of {TRIES} runs")
 }
 
-async fn once(sandbox: &Sandbox, servers: &Shared, setup: Setup, lock: &str) -> Result<Observed> {
-    let mut stage = Stage::set(sandbox, servers, setup, lock).await?;
+async fn once(sandbox: &Sandbox, servers: &Shared, params: Params, lock: &str) -> Result<Observed> {
+    let mut stage = Stage::set(sandbox, servers, params, lock).await?;
     stage.play().await?;
     Ok(stage.observed())
 }
@@ -125,7 +126,7 @@ struct Participant {
 
 /// All that takes part in a run.
 struct Stage {
-    setup: Setup,
+    params: Params,
     servers: Shared,
     participants: Vec<Participant>,
     storage: Storage,
@@ -138,9 +139,8 @@ struct Stage {
 }
 
 impl Stage {
-    async fn set(sandbox: &Sandbox, servers: &Shared, setup: Setup, lock: &str) -> Result<Stage> {
-        let params = setup.params();
-        if let Some(what) = scope::left_out(setup) {
+    async fn set(sandbox: &Sandbox, servers: &Shared, params: Params, lock: &str) -> Result<Stage> {
+        if let Some(what) = scope::left_out(params) {
             bail!("{what} cannot be run on real servers");
         }
         let service = Service::of(params.service)
@@ -153,13 +153,13 @@ impl Stage {
             (servers.addresses(), servers.witness(lock).await?)
         };
         let mut participants = Vec::new();
-        for client in setup.clients() {
+        for client in params.setup().client_ids() {
             let mut proxies = Vec::new();
             for &address in &addresses {
                 proxies.push(Proxy::open(sandbox.ip(), address, latency).await?);
             }
             let to_storage = Proxy::open(sandbox.ip(), storage.address(), latency).await?;
-            let job = setup.job(client);
+            let job = params.setup().clients[client];
             let config = ClientConfig {
                 service,
                 servers: proxies.iter().map(Proxy::address).collect(),
@@ -168,13 +168,13 @@ impl Stage {
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
                 lease: real(params.lease),
                 work: real(job.work),
-                renew: job.renew && !job.blocks_on_write,
-                check: job.check,
-                obey: job.abort_on_lease_loss,
+                renew: job.renewing == sim::Renewing::Always,
+                check: job.checks_lease,
+                obey: params.abort_on_lease_loss,
                 mark: params.fence_reads,
                 patience: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),
-                drift_allowance: real(setup.drift_allowance()),
+                drift_allowance: real(params.profile().drift_allowance()),
                 retry: real(params.retry),
                 naive_release: ClientConfig::is_naive(params.release),
             };
@@ -195,9 +195,9 @@ impl Stage {
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
         let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::Restart);
         let keep = matches!(params.profile().protocol, Protocol::Sessions(_))
-            || !setup.faults().iter().any(crashes);
+            || !params.setup().faults.iter().any(crashes);
         let mut stage = Stage {
-            setup,
+            params,
             servers: servers.clone(),
             participants,
             storage,
@@ -239,10 +239,10 @@ impl Stage {
         let start = self.start();
         self.record.start = start;
         for participant in &self.participants {
-            let asks = self.setup.params().start_of(participant.client).since(Time::ZERO);
+            let asks = self.params.setup().clients[participant.client].start.since(Time::ZERO);
             self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
         }
-        for fault in self.setup.faults() {
+        for fault in self.params.setup().faults.iter().copied() {
             match fault.start {
                 // A fault from the beginning has to be there before the first client asks.
                 Start::At(at) if at.as_micros() == 0 => self.begin(fault).await?,
@@ -253,7 +253,7 @@ impl Stage {
                 Start::After { .. } => self.waiting.push(fault),
             }
         }
-        let length = Duration::from_micros(Trace::of(self.setup).end.as_micros());
+        let length = Duration::from_micros(Trace::of(self.params.setup()).end.as_micros());
         let limit = start.after(length + GRACE);
         while !self.is_over() {
             let next = self.event_queue.iter().map(|&(at, _)| at).min().unwrap_or(limit);
@@ -275,7 +275,7 @@ impl Stage {
     /// model. They are multiples of the bucket on the clock that times the run.
     fn start(&self) -> Stamp {
         let soon = Stamp::now().after(Duration::from_millis(50));
-        match self.setup.params().profile().protocol {
+        match self.params.profile().protocol {
             Protocol::Sessions(rules) if !rules.bucket.is_zero() => {
                 soon.round_up(real(rules.bucket))
             }
@@ -307,7 +307,7 @@ impl Stage {
     async fn settle(&mut self) -> Result<()> {
         let sent = |said: &&(ClientId, ClientEvent)| said.1.what == ClientEventKind::WriteSent;
         let sent = self.record.said.iter().filter(sent).count();
-        let longest = self.setup.faults().iter().map(|fault| fault.length()).max();
+        let longest = self.params.setup().faults.iter().map(|fault| fault.length()).max();
         let limit = Stamp::now().after(real(longest.unwrap_or_default()) + SLACK);
         while self.storage.arrivals().len() < sent && Stamp::now() < limit {
             tokio::time::sleep(LOOK).await;
@@ -409,7 +409,7 @@ impl Stage {
             }
         }
         let granted = self.record.grant(ClientId::A).map(|grant| grant.lease);
-        Observed { trace: self.record.trace(self.setup), tokens, granted, stalls: 0 }
+        Observed { trace: self.record.trace(self.params), tokens, granted, stalls: 0 }
     }
 }
 

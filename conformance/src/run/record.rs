@@ -2,13 +2,14 @@
 
 use lock_simulator::sim::{
     ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Period, Protocol, Refusal,
-    RunEnd, ServerId, Setup, Time, Token, Trace, Version, Workload, Write,
+    RunEnd, ServerId, Time, Token, Trace, Version, Vigilance, WorkloadKind, Write,
 };
 
 use super::truth::{self, Known, Rule, Sight};
 use crate::protocol::{ClientEvent, ClientEventKind, Grant, Why};
 use crate::storage::{Arrival, Refused};
 use crate::time::Stamp;
+use lock_simulator::link::Params;
 
 /// Everything that was seen of a run.
 pub struct Record {
@@ -26,16 +27,16 @@ pub struct Record {
 
 impl Record {
     /// The run as the model would tell it.
-    pub fn trace(&self, setup: Setup) -> Trace {
-        let mut events = self.clients(&setup);
+    pub fn trace(&self, params: Params) -> Trace {
+        let mut events = self.clients(&params);
         events.extend(self.ends_of_promises());
-        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival, &setup)));
+        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival, &params)));
         events.extend(self.done.iter().map(|&(at, actor, kind)| self.event(at, actor, kind)));
-        events.extend(self.service(&setup));
+        events.extend(self.service(&params));
         events.sort_by_key(|event| (event.at, event.actor));
         let end = events.last().map_or(Time::ZERO, |event| event.at);
-        let outcome = Outcome::of_events(&events, self.end(end, &setup));
-        Trace { setup, events, end, outcome }
+        let outcome = Outcome::of_events(&events, self.end(end, &params));
+        Trace { setup: params.setup(), events, end, outcome }
     }
 
     /// The fencing token of each client that got the lock.
@@ -59,7 +60,7 @@ impl Record {
         Event { at: at.in_run(self.start), actor, attempt: None, kind }
     }
 
-    fn clients(&self, setup: &Setup) -> Vec<Event> {
+    fn clients(&self, params: &Params) -> Vec<Event> {
         let told = |&(client, ref said): &(ClientId, ClientEvent)| {
             let token = self.token(client).map(Token::from);
             let value = Some(LockValue::new(0, client));
@@ -76,7 +77,7 @@ impl Record {
                     EventKind::Extended { until: until.in_run(self.start) }
                 }
                 ClientEventKind::LearnedLoss => EventKind::LearnedLoss {
-                    heeded: setup.job(client).abort_on_lease_loss,
+                    heeded: params.setup().clients[client].vigilance == Vigilance::Clock,
                     assumed: false,
                 },
                 ClientEventKind::InDoubt => EventKind::InDoubt,
@@ -148,11 +149,11 @@ impl Record {
         ends
     }
 
-    fn arrival(&self, arrival: &Arrival, setup: &Setup) -> Event {
+    fn arrival(&self, arrival: &Arrival, params: &Params) -> Event {
         let Arrival { at, write, client, fate } = arrival;
         let write = Write {
             client: *client,
-            period: (setup.params().workload == Workload::Cron).then_some(Period::FIRST),
+            period: (params.workload == WorkloadKind::Cron).then_some(Period::FIRST),
             token: write.token.map(Token::from),
             value: Some(LockValue::new(0, *client)),
             base: Version::from(write.base),
@@ -172,10 +173,12 @@ impl Record {
         self.event(*at, Node::Storage, kind)
     }
 
-    fn service(&self, setup: &Setup) -> Vec<Event> {
-        let servers = setup.servers();
-        let rule = match setup.params().profile().protocol {
-            Protocol::Keys(_) => Rule::Keys { majority: usize::from(setup.majority()), servers },
+    fn service(&self, params: &Params) -> Vec<Event> {
+        let servers = params.setup().servers();
+        let rule = match params.profile().protocol {
+            Protocol::Keys(_) => {
+                Rule::Keys { majority: usize::from(params.profile().majority()), servers }
+            }
             Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => Rule::Queue,
         };
         let forgot: Vec<(ServerId, Stamp)> = self
@@ -201,9 +204,9 @@ impl Record {
         truth::events(rule, &self.sights, &known)
     }
 
-    fn end(&self, at: Time, setup: &Setup) -> RunEnd {
-        let mut end = RunEnd { at, guarantee: setup.params().guarantee(), ..RunEnd::default() };
-        for client in setup.clients() {
+    fn end(&self, at: Time, params: &Params) -> RunEnd {
+        let mut end = RunEnd { at, guarantee: params.setup().guarantee(), ..RunEnd::default() };
+        for client in params.setup().client_ids() {
             let dead = self.done.iter().any(|&(_, actor, kind)| {
                 actor == Node::Client(client) && kind == EventKind::Crashed
             });

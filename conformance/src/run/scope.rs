@@ -1,19 +1,17 @@
 //! Which runs the harness cannot carry out.
 
-use lock_simulator::sim::{
-    self, ClockSetting, EventKind, Policy, RenewMode, Setup, TokenSource, Unlock, Workload,
-};
+use lock_simulator::link::{ClockSetting, Params, Renewal, TokenSource};
+use lock_simulator::sim::{self, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
 
 /// A setting that no real run can have, if the setup has one.
-pub fn left_out(setup: Setup) -> Option<&'static str> {
-    let params = setup.params();
-    let skips = crate::compare::model(setup)
+pub fn left_out(params: Params) -> Option<&'static str> {
+    let skips = crate::compare::model(params)
         .events
         .iter()
         .any(|it| matches!(it.kind, EventKind::Skipped { .. }));
     if skips {
         Some("a job that is skipped")
-    } else if params.workload == Workload::Leader {
+    } else if params.workload == WorkloadKind::Leader {
         Some("workload=leader")
     } else if params.storage == Policy::Idempotent {
         Some("storage=idempotent")
@@ -27,7 +25,7 @@ pub fn left_out(setup: Setup) -> Option<&'static str> {
         Some("token=incr")
     } else if params.extend != RenewMode::Safe {
         Some("a careless extend")
-    } else if params.renewal() == sim::Renewal::Work && params.work >= params.lease / 3 {
+    } else if params.renewal() == Renewal::Work && params.work >= params.lease / 3 {
         Some("renewals that stop at the write")
     } else if params.retry_job {
         Some("again=on")

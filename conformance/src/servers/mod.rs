@@ -13,13 +13,14 @@ use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use lock_simulator::sim::{ClientId, Fault, FaultKind, Scenario, ServerId, ServiceKind, Setup};
+use lock_simulator::sim::{ClientId, Fault, FaultKind, ServerId, ServiceKind};
 use tokio::net::TcpStream;
 use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
 use crate::sandbox::Sandbox;
 use clock::Clock;
+use lock_simulator::link::{Params, Scenario};
 use program::{Package, Program};
 
 /// How long a server may take to answer for the first time.
@@ -61,9 +62,8 @@ pub struct Needs {
 
 impl Needs {
     /// What this setup needs.
-    pub fn of(setup: &Setup) -> Needs {
-        let params = setup.params();
-        let faults = setup.faults();
+    pub fn of(params: &Params) -> Needs {
+        let faults = params.setup().faults;
         let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
         let clock = any(|fault| fault.kind == FaultKind::Jump && fault.target.server().is_some());
@@ -80,7 +80,7 @@ impl Needs {
             | ServiceKind::Kubernetes
             | ServiceKind::Postgres
             | ServiceKind::ShedLock
-            | ServiceKind::Consul => setup.servers(),
+            | ServiceKind::Consul => params.setup().servers(),
         };
         let tick = crate::time::real(params.tick);
         // In that scenario the replica must not know of the lock, however busy the machine is.

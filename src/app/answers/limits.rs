@@ -8,17 +8,16 @@ use crate::app::live::Live;
 use crate::app::page::{Change, Page};
 use crate::app::share::copy;
 use crate::explore::limits::{ASSUMPTIONS, LeaseOffer, Report, Row};
-use crate::link::Query;
 use crate::link::library::Library;
+use crate::link::{Params, Query};
 use crate::show::phrases::seconds;
-use crate::sim::{Params, Setup};
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
-    type Input = (Setup, Option<&'static Library>);
+    type Input = (Params, Option<&'static Library>);
 
-    fn begin((setup, library): &Self::Input) -> Report {
-        Report::with_library(setup, *library)
+    fn begin((params, library): &Self::Input) -> Report {
+        Report::with_library(params, *library)
     }
 
     fn advance(&mut self, _: u64) -> bool {
@@ -34,12 +33,12 @@ impl Task for Report {
 #[component]
 pub fn Limits(page: Page) -> impl IntoView {
     // The first report is made at once, for the static HTML. The task begins with the first change.
-    let input = move || page.query.with(|query| (query.setup(), query.library()));
+    let input = move || page.query.with(|query| (query.params.settled(), query.library()));
     let initial = untrack(input);
-    let setup = Memo::new(move |before: Option<&Option<_>>| {
+    let params = Memo::new(move |before: Option<&Option<_>>| {
         Some(input()).filter(|now| *now != initial || before.is_some_and(Option::is_some))
     });
-    let work = Background::<Report>::new(setup.into(), browser::is_visible("own"));
+    let work = Background::<Report>::new(params.into(), browser::is_visible("own"));
     let first = Report::begin(&initial);
     let report = Memo::new(move |_| work.with(Report::clone).unwrap_or_else(|| first.clone()));
     let shown = RwSignal::new(None::<Query>);

@@ -9,8 +9,8 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::link::Inquiry;
-use crate::sim::{Guarantee, Params, Policy};
+use crate::link::{Inquiry, Params};
+use crate::sim::{Guarantee, Policy};
 use limits::Limits;
 use search::Search;
 
@@ -83,7 +83,7 @@ fn remedy(params: &Params) -> (&'static str, Params) {
         return ("Use an idempotency key", Params { storage: Policy::Idempotent, ..*params });
     }
     let fencing = Params { storage: Policy::Fencing, fence_reads: true, ..*params };
-    match params.has_tokens() && fencing.guarantee() == Guarantee::Always {
+    match params.profile().has_tokens && fencing.setup().guarantee() == Guarantee::Always {
         true => ("Turn on fencing tokens, for reads too", fencing),
         false => ("Check versions", Params { storage: Policy::Conditional, ..*params }),
     }

@@ -11,18 +11,18 @@ use crate::app::page::Page;
 use crate::explore::search::{
     self, Bounds, Findings, Kinds, Scope, SearchAnswer, SearchSummary, in_plain_words, runs,
 };
-use crate::link::{Inquiry, Query};
+use crate::link::{Inquiry, Params, Query};
 use crate::show::words::{fault_names, property_clause};
-use crate::sim::{FaultKind, Params, Property, Setup, Workload};
+use crate::sim::{FaultKind, Property, WorkloadKind};
 
 /// In which runs something is looked for, and how far.
-pub type SearchInput = (Setup, Bounds);
+pub type SearchInput = (Params, Bounds);
 
 impl Task for search::Search {
     type Input = SearchInput;
 
-    fn begin((setup, bounds): &SearchInput) -> search::Search {
-        search::Search::new(setup, *bounds)
+    fn begin((params, bounds): &SearchInput) -> search::Search {
+        search::Search::new(params, *bounds)
     }
 
     fn advance(&mut self, steps: u64) -> bool {
@@ -39,8 +39,8 @@ impl Task for search::Search {
 pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
     // The search leaves the fault of the scenario out, so that its length makes no difference.
     let search_input = Memo::new(move |_| {
-        let setup = page.query.get().setup();
-        (search::base(&setup), Bounds::usual(Property::worst(setup.params().workload)))
+        let given = page.query.get().params.settled();
+        (search::base(&given), Bounds::usual(Property::worst(given.workload)))
     });
     let usual = Background::<search::Search>::new(
         Signal::derive(move || Some(search_input.get())),
@@ -57,16 +57,18 @@ pub fn Search(page: Page, open: RwSignal<Option<Inquiry>>) -> impl IntoView {
         Some(SearchAnswer::NothingAdded) => ("Not searched".into(), false),
         None => ("…".into(), false),
     };
-    let title = move || match search_input.get().0.params().workload {
-        Workload::Update | Workload::Leader => "Does a search of common faults find lost data?",
-        Workload::Cron => "Does a search of common faults find a duplicate?",
+    let title = move || match search_input.get().0.workload {
+        WorkloadKind::Update | WorkloadKind::Leader => {
+            "Does a search of common faults find lost data?"
+        }
+        WorkloadKind::Cron => "Does a search of common faults find a duplicate?",
     };
     let says = move || found.get().map(|found| in_plain_words(&search_input.get().0, &found));
     let is_open = Memo::new(move |_| open.get() == Some(Inquiry::Search));
     // Where nothing goes wrong, that is shown by the run above without its fault.
     let shown = Memo::new(move |_| {
         let params = found.get().and_then(|found| found.counterexample);
-        Query { params: params.unwrap_or(*search_input.get().0.params()), ..Query::default() }
+        Query { params: params.unwrap_or(search_input.get().0), ..Query::default() }
     });
     view! {
         <Question
@@ -100,7 +102,8 @@ fn Else(page: Page, is_open: Memo<bool>) -> impl IntoView {
     let work = Background::<search::Search>::new(search_input.into(), is_open.into());
     let is_asked = asked.details.get_untracked() != Bounds::default();
     let begin = move || {
-        search_input.set(Some((untrack(|| page.query.get().setup()), bounds.get_untracked())));
+        search_input
+            .set(Some((untrack(|| page.query.get().params.settled()), bounds.get_untracked())));
         work.resume();
     };
     // A link that says what is looked for has it looked for.
@@ -164,7 +167,7 @@ let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_c
         };
         view! { <option value=number.to_string() selected=is_chosen>{words}</option> }
     });
-    let possible = Memo::new(move |_| Kinds::possible(&page.query.get().setup()));
+    let possible = Memo::new(move |_| Kinds::possible(&page.query.get().params.settled()));
     let tick = move |kind: FaultKind| {
         let is_in = move || bounds.get().kinds.contains(kind);
         let tick =
@@ -201,19 +204,19 @@ fn told(
     search_input: RwSignal<Option<SearchInput>>,
     work: Background<search::Search>,
 ) -> Option<impl IntoView + use<>> {
-    let (state, (setup, bounds)) = (work.state.get(), search_input.get()?);
+    let (state, (params, bounds)) = (work.state.get(), search_input.get()?);
     let findings: Findings = match state {
         TaskState::Begun | TaskState::Running(_) => None,
         TaskState::Stopped | TaskState::Done => untrack(|| work.with(search::Search::findings)),
     }?;
-    let told = SearchSummary::new(&setup, &bounds, &findings);
+    let told = SearchSummary::new(&params, &bounds, &findings);
     let stopped = (state == TaskState::Stopped)
         .then(|| format!("Stopped after {}. What is shown is not final. ", runs(findings.runs)));
     let link =
         told.bad.map(|bad| view! { " " <a href=["?", &bad.query].concat()>"Show this run"</a> });
     let is_other = move || {
-        let now: Params = *page.query.get().setup().params();
-        (now != *setup.params() && findings.counterexample != Some(now))
+        let now: Params = page.query.get().params.settled();
+        (now != params && findings.counterexample != Some(now))
             .then_some(" This is not about the run that is shown now. Search again.")
     };
     Some(view! {

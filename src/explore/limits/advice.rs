@@ -3,8 +3,8 @@
 use super::covers;
 use super::holder::{Disruption, Holder};
 use crate::link::library::{Library, refusal};
-use crate::link::schema;
-use crate::sim::{Duration, Params, Renewal, Scenario, Setup, Time, Workload, limits};
+use crate::link::{Params, Renewal, Scenario, ranges, schema};
+use crate::sim::{Duration, Time, WorkloadKind};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -52,19 +52,19 @@ pub struct Demand {
 }
 
 impl Demand {
-    pub fn of(setup: &Setup, library: Option<&Library>) -> Demand {
-        let (params, custom) = (setup.params(), setup.as_custom());
+    pub fn of(given: &Params, library: Option<&Library>) -> Demand {
+        let (params, custom) = (given, given.as_custom());
         let freeze = if params.is_pause_freeze() { params.pause } else { Duration::ZERO };
         let (disruption, length) = match params.scenario == Scenario::Outage {
             true => (Disruption::Outage, params.pause),
             false => (Disruption::Freeze, freeze),
         };
-        let timers = || setup.clients().map(|client| custom.starts.of(client));
+        let timers = || given.setup().client_ids().map(|client| custom.starts.of(client));
         let spread =
             timers().max().unwrap_or(Time::ZERO).since(timers().min().unwrap_or(Time::ZERO));
         // A client that is frozen when its timer is due is late too.
         let hold = (spread + freeze + params.latency + params.jitter + SECOND / 2).round_up(SECOND);
-        let can_hold = params.workload == Workload::Cron
+        let can_hold = params.workload == WorkloadKind::Cron
             && library.is_none_or(|it| it.field(&schema::HOLD, params).is_some());
         let field = library.and_then(|it| it.field(&schema::LEASE, params));
         Demand {
@@ -88,7 +88,7 @@ impl Demand {
                 own <= needed || latest < own && lease < lock.lease || refusal(&lock).is_some();
             latest != own
                 && (self.disruption == Disruption::Outage
-                    || lock.is_timed_by_waiters() && must_move)
+                    || lock.profile().is_timed_by_waiters() && must_move)
         };
         let deadline = lock.deadline.is_some_and(moves).then_some(latest);
         LeaseOffer { deadline, hold: self.hold, ..LeaseOffer::of(lease) }
@@ -96,14 +96,14 @@ impl Demand {
 
     /// The settings with the shortest lease that meet it. The reader's own lease is tried too.
     pub fn shortest(self, lock: Params) -> Option<LeaseOffer> {
-        if !lock.has_lease() {
+        if !lock.profile().has_lease() {
             return None;
         }
         let with = |lease| self.offer(lock, lease).applied(lock);
         let holder = |run: Params| {
             // A lease that nobody renews would cut the minimum hold of a job short.
             let carries_hold =
-                self.hold.is_some() || run.workload == Workload::Cron && !run.has_renewals();
+                self.hold.is_some() || run.workload == WorkloadKind::Cron && !run.has_renewals();
             let is_allowed = refusal(&run).is_none() && (!carries_hold || run.hold <= run.lease);
             // The limit for outages ends with the work. The lease must also last until the release.
             let lasts = || {
@@ -116,7 +116,7 @@ impl Demand {
             holder(with(self.step * *steps)).is_some_and(|it| it.survives(self.length))
         };
         // Runs with a long lease are slow, so short ones are tried first.
-        let longest = limits::LEASE.end().as_millis() / self.step.as_millis();
+        let longest = ranges::LEASE.end().as_millis() / self.step.as_millis();
         let powers = (0..=longest.ilog2()).map(|power| 1 << power);
         let mut enough = powers.chain([longest]).find(survives)?;
         let mut too_short = enough / 2;

@@ -4,12 +4,13 @@
 //! before each step of the run.
 
 use super::{
-    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, setup, slowest, with_fault,
+    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, slowest, with_fault,
     with_shared_connection,
 };
+use crate::link::{JobOfA, Params, ranges};
 use crate::sim::{
-    Anchor, Duration, Ended, Event, EventKind, Fault, JobOfA, Node, Observer, Params, Protocol,
-    SLOWEST_SEED, Skip, Start, Time, Trace, Workload, World, limits,
+    Anchor, Duration, Ended, Event, EventKind, Fault, Node, Observer, Protocol, Renewing,
+    SLOWEST_SEED, Skip, Start, Time, Trace, WorkloadKind, World,
 };
 
 /// How many starts are tried in a run. Only a holder that renews very often has more steps, and
@@ -47,7 +48,7 @@ impl Strike {
 
     /// The run with a fault of this length.
     pub fn with(self, disruption: Disruption, length: Duration) -> Params {
-        let fault = disruption.lasting(length.min(*limits::FAULT.end())).starting(self.start);
+        let fault = disruption.lasting(length.min(*ranges::FAULT.end())).starting(self.start);
         if length.is_zero() { self.run } else { with_fault(self.run, fault) }
     }
 }
@@ -68,10 +69,10 @@ impl Holder {
         let mut run = slowest(lock);
         let profile = run.profile();
         // Neither fault touches the storage, so a leader's many writes would only add steps.
-        if run.workload == Workload::Leader {
-            (run.work, run.pause) = (run.finite_lease(), run.finite_lease());
+        if run.workload == WorkloadKind::Leader {
+            (run.work, run.pause) = (run.profile().finite_lease(), run.profile().finite_lease());
             // One that checks before each of them sees every lapse of its lease.
-            run.abort_on_lease_loss |= setup(run).job(A).check;
+            run.abort_on_lease_loss |= run.setup().clients[A].checks_lease;
         }
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.
@@ -83,9 +84,10 @@ impl Holder {
         for run in [run].into_iter().chain(others) {
             runs.extend(worst_offsets(Params { clients: 2, ..run }, disruption));
             // A wait uses up a part of the session's lease, but no more than long work does.
-            if has_queue && run.workload != Workload::Cron && run.work < profile.granted_lease {
-                let at_once = setup(run)
-                    .clients()
+            if has_queue && run.workload != WorkloadKind::Cron && run.work < profile.granted_lease {
+                let at_once = run
+                    .setup()
+                    .client_ids()
                     .fold(run.starts, |starts, id| starts.with(id, Duration::ZERO));
                 runs.extend(worst_offsets(
                     Params { starts: at_once.with(A, MICROSECOND), ..run },
@@ -95,11 +97,12 @@ impl Holder {
         }
         runs.dedup();
         // Jitter can also move a write that stops the renewals to just before the next one.
-        let is_blocked = !lock.jitter.is_zero() && setup(run).job(A).blocks_on_write;
+        let is_blocked =
+            !lock.jitter.is_zero() && run.setup().clients[A].renewing == Renewing::UntilWrite;
         let blocked = if is_blocked { run.latency * 2 } else { Duration::ZERO };
         // A lease that began sooner can end just before the last try in an outage.
         let may_miss_try = disruption == Disruption::Outage && !lock.jitter.is_zero();
-        let last_try = if may_miss_try { setup(run).renewal_timeout() } else { Duration::ZERO };
+        let last_try = if may_miss_try { run.setup().renewal_timeout() } else { Duration::ZERO };
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
             Protocol::Sessions(rules) if disruption == Disruption::Outage => {
@@ -128,7 +131,7 @@ impl Holder {
     pub fn longest(&self) -> (Result<Duration, NoLimit>, Strike) {
         let mut longest = self.beyond_all_timers();
         let mut worst = Strike { run: self.runs[0], start: Start::At(Time::ZERO) };
-        if worst.run.is_pooled() {
+        if worst.run.profile().is_pooled() {
             return (
                 Err(NoLimit::Impossible),
                 Strike { run: with_shared_connection(worst.run), ..worst },
@@ -176,7 +179,7 @@ impl Holder {
             Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
         };
         silence
-            + run.finite_lease() * 2
+            + run.profile().finite_lease() * 2
             + run.deadline.unwrap_or_default()
             + Duration::from_secs(60)
     }
@@ -186,18 +189,19 @@ impl Holder {
     fn each_step(&self, run: Params, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
         // In the middle of long work, each renewal is like the first ones.
         let (start, lease) = (run.starts.of(A), run.profile().granted_lease);
-        let steady = start + lease * u64::from(run.clients)..start + setup(run).job(A).work - lease;
-        let mut world = World::new(setup(without_waiter(run)));
+        let steady =
+            start + lease * u64::from(run.clients)..start + run.setup().clients[A].work - lease;
+        let mut world = World::new(without_waiter(run).setup());
         let mut monitor = LeaseMonitor::new(self.disruption, &self.runs[0]);
         // The more renewals a lease has, the longer each try takes, and the more of them are alike.
-        let renewals = run.finite_lease().as_micros()
-            / run.interval_for(run.finite_lease()).as_micros().max(1);
+        let renewals = run.profile().finite_lease().as_micros()
+            / run.interval_for(run.profile().finite_lease()).as_micros().max(1);
         let most_visits =
             (MOST_ONSETS * 10 / u32::try_from(renewals.max(10)).unwrap_or(u32::MAX)).max(12);
         let mut visits = 0;
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
-                && at <= limits::LATEST
+                && at <= ranges::LATEST
                 && !steady.contains(&at)
                 && visits < most_visits
                 && (monitor.has_lock || self.disruption == Disruption::Freeze)
@@ -238,10 +242,10 @@ impl Holder {
 
 /// The run, shifted so that the first or the last lease of A ends just before a tick.
 fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
-    let first = run.starts.of(A) + run.finite_lease();
+    let first = run.starts.of(A) + run.profile().finite_lease();
     // In an outage it is the client's library that looks, and it counts from the answer.
     let way = run.latency * if disruption == Disruption::Outage { 2 } else { 1 };
-    let events = Trace::of(setup(without_waiter(run))).events;
+    let events = Trace::of(without_waiter(run).setup()).events;
     let last = events.iter().rev().find_map(|event| match event.kind {
         EventKind::Extended { until } if event.client() == Some(A) => Some(until),
         _ => None,
@@ -280,7 +284,7 @@ impl LeaseMonitor {
     fn new(disruption: Disruption, run: &Params) -> LeaseMonitor {
         LeaseMonitor {
             disruption,
-            is_timed_by_waiters: run.is_timed_by_waiters(),
+            is_timed_by_waiters: run.profile().is_timed_by_waiters(),
             has_lock: false,
             renewals: 0,
             is_kept: None,

@@ -1,10 +1,11 @@
 //! Whether one fault can lose data. For a scheduled job, the loss is an e-mail that is sent twice.
 
 use super::holder::Strike;
-use super::{A, B, MICROSECOND, aligned, first, setup, with_fault, with_shared_connection};
+use super::{A, B, MICROSECOND, aligned, first, with_fault, with_shared_connection};
+use crate::link::{Params, Starts, ranges};
 use crate::sim::{
-    Anchor, Duration, EventKind, Extent, Fault, FaultKind, Guarantee, Outcome, Params, Route,
-    ServerId, Start, Starts, Target, Time, Trace, Workload, limits,
+    Anchor, Duration, EventKind, Extent, Fault, FaultKind, Guarantee, Outcome, Route, ServerId,
+    Start, Target, Time, Trace, WorkloadKind,
 };
 
 /// Whether one fault can lose data.
@@ -44,16 +45,16 @@ pub fn is_in(outcome: &Outcome) -> bool {
 
 /// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
 pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Loss {
-    if lock.guarantee() == Guarantee::Always {
+    if lock.setup().guarantee() == Guarantee::Always {
         return Loss::RuledOut;
     }
-    let loses = |run: &Params| is_in(&Outcome::of(setup(*run)));
+    let loses = |run: &Params| is_in(&Outcome::of(run.setup()));
     // The timers of a scheduled job are a part of its setup.
-    let is_scheduled = lock.workload == Workload::Cron;
+    let is_scheduled = lock.workload == WorkloadKind::Cron;
     if is_scheduled && loses(&Params { starts, ..lock }) {
         return Loss::WithoutFault(Params { starts, ..lock });
     }
-    if lock.is_pooled() && loses(&with_shared_connection(lock)) {
+    if lock.profile().is_pooled() && loses(&with_shared_connection(lock)) {
         return Loss::WithoutFault(with_shared_connection(lock));
     }
     if loses(&lock) {
@@ -61,12 +62,12 @@ pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Lo
     }
     let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
     // No check of the client's own can stop it there.
-    let lease = lock.finite_lease();
+    let lease = lock.profile().finite_lease();
     let at_write = Strike {
         run: aligned(lock, lease + lock.latency + MICROSECOND),
         start: after(Anchor::Write),
     };
-    let gap = until_next_read(at_write).min(*limits::PAUSE.end());
+    let gap = until_next_read(at_write).min(*ranges::PAUSE.end());
     let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
     if is_scheduled {
         // A timer that fires after the release finds the lock free, however long the lease is.
@@ -95,7 +96,7 @@ pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Lo
         .into_iter()
         .filter(|fault| lock.has_place_for(fault))
         .flat_map(|fault| [lock, eager].map(|run| with_fault(run, fault)));
-    let by = Extent::For((lock.work + Duration::from_secs(1)).min(*limits::FAULT.end()));
+    let by = Extent::For((lock.work + Duration::from_secs(1)).min(*ranges::FAULT.end()));
     let late = Fault::new(FaultKind::Delay, Target::Message(A, Route::ToStorage), by)
         .starting(after(Anchor::Write));
     freezes
@@ -110,7 +111,7 @@ pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Lo
 fn with_prompt_waiter(run: Params) -> Option<Params> {
     let end = first(run, |kind| matches!(kind, EventKind::Ended { .. }))?.since(Time::ZERO);
     let start = end.saturating_sub(run.latency) + MICROSECOND;
-    limits::START.contains(&start).then(|| Params { starts: run.starts.with(B, start), ..run })
+    ranges::START.contains(&start).then(|| Params { starts: run.starts.with(B, start), ..run })
 }
 
 /// The freeze after which the write arrives just after the next holder's read. Then a fencing token
@@ -118,10 +119,12 @@ fn with_prompt_waiter(run: Params) -> Option<Params> {
 fn until_next_read(onset: Strike) -> Duration {
     // Only the first read counts, so a leader need not write on.
     let run = onset.frozen_for(
-        onset.run.finite_lease() + onset.run.profile().handover + Duration::from_secs(180),
+        onset.run.profile().finite_lease()
+            + onset.run.setup().handover()
+            + Duration::from_secs(180),
     );
     let renew = run.renewal();
-    let trace = Trace::of(setup(Params { workload: Workload::Update, renew, ..run }));
+    let trace = Trace::of(Params { workload: WorkloadKind::Update, renew, ..run }.setup());
     let first = |client, is: fn(EventKind) -> bool| {
         trace.events.iter().find(|it| it.client() == Some(client) && is(it.kind)).map(|it| it.at)
     };

@@ -12,11 +12,11 @@ pub use advice::LeaseOffer;
 pub use loss::Loss;
 pub use words::{ASSUMPTIONS, Row};
 
-use crate::link::Query;
 use crate::link::library::{Library, refusal};
+use crate::link::{Params, Renewal, Scenario, ServiceOption, Starts, ranges};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Params, Protocol,
-    ReleaseMode, Renewal, Scenario, ServiceOption, Setup, Starts, Time, Workload, World, limits,
+    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Protocol, ReleaseMode,
+    Time, WorkloadKind, World,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -117,7 +117,7 @@ impl Report {
         // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
         let run = self.lease.witness;
         let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
-        let has_reason = run.workload != Workload::Leader
+        let has_reason = run.workload != WorkloadKind::Leader
             || self.outage.is_some()
             || is_refused
             || !self.is_met_by(&self.own)
@@ -147,8 +147,11 @@ impl Report {
 
     fn unknown(lock: Params, freeze: Duration, library: Option<&'static Library>) -> Report {
         let unknown = Limit { length: Err(NoLimit::Unknown), witness: lock };
-        let loss =
-            if lock.guarantee() == Guarantee::Always { Loss::RuledOut } else { Loss::NotFound };
+        let loss = if lock.setup().guarantee() == Guarantee::Always {
+            Loss::RuledOut
+        } else {
+            Loss::NotFound
+        };
         let lease = lock.profile().granted_lease;
         Report {
             freeze,
@@ -167,38 +170,37 @@ impl Report {
     }
 
     /// Works out all answers. The faults of the setup play no part in the limits.
-    pub fn of(setup: &Setup) -> Report {
-        Report::with_library(setup, None)
+    pub fn of(params: &Params) -> Report {
+        Report::with_library(params, None)
     }
 
     /// The same, with advice that a library can follow.
-    pub fn with_library(setup: &Setup, library: Option<&'static Library>) -> Report {
-        let params = setup.as_custom();
-        let freeze = if !setup.params().is_pause_freeze() { Duration::ZERO } else { params.pause };
+    pub fn with_library(given: &Params, library: Option<&'static Library>) -> Report {
+        let params = given.as_custom();
+        let freeze = if !given.is_pause_freeze() { Duration::ZERO } else { params.pause };
         let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
         if has_too_many_renewals(&lock) {
             return Report::unknown(lock, freeze, library);
         }
-        let demand = Demand::of(setup, library);
+        let demand = Demand::of(given, library);
         let advice = demand.shortest(lock);
-        let advised = advice.unwrap_or(LeaseOffer::of(*limits::LEASE.end())).applied(lock);
+        let advised = advice.unwrap_or(LeaseOffer::of(*ranges::LEASE.end())).applied(lock);
         let worst = Holder::new(advised, demand.disruption).longest().1;
         let witness = worst.with(demand.disruption, demand.length);
         let mut own = Limits::of(lock, params.starts, freeze);
         // The reader's own run is evidence too.
-        let outcome = Outcome::of(*setup);
+        let outcome = Outcome::of(given.setup());
         let run_has_loss = loss::is_in(&outcome);
-        let is_freeze = matches!(setup.params().scenario, Scenario::Pause | Scenario::CheckPause);
+        let is_freeze = matches!(given.scenario, Scenario::Pause | Scenario::CheckPause);
         if is_freeze && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound) && run_has_loss {
             own.loss = Loss::ByOwnFreeze(params);
         }
         let renewing = Params { renew: Renewal::On, ..lock };
-        let class = |params| Outcome::of(self::setup(params)).class();
+        let class = |params: Params| Outcome::of(params.setup()).class();
         let renewed =
             (advice.is_none() && library.is_none()).then(|| demand.shortest(renewing)).flatten();
         Report {
-            is_worse_for_run: advice
-                .is_some_and(|it| class(it.applied(*setup.params())) < outcome.class()),
+            is_worse_for_run: advice.is_some_and(|it| class(it.applied(*given)) < outcome.class()),
             freeze,
             own,
             lease: Limit { length: advice.map(|it| it.lease).ok_or(NoLimit::Impossible), witness },
@@ -226,7 +228,7 @@ fn longest_outage(lock: Params) -> Limit {
     // on the timing of the waiters, and the runs of a holder leave those out.
     if lock.release == ReleaseMode::Naive
         && lock.has_option(ServiceOption::Release)
-        && lock.has_values()
+        && lock.profile().has_values
     {
         return Limit { length: Err(NoLimit::Unknown), witness: lock };
     }
@@ -237,7 +239,7 @@ fn longest_outage(lock: Params) -> Limit {
 /// them all would also block the page.
 fn has_too_many_renewals(lock: &Params) -> bool {
     const MOST: u64 = 50_000;
-    let lease = lock.finite_lease();
+    let lease = lock.profile().finite_lease();
     let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
     lock.has_renewals() && (lease > lock.interval_for(lease) * MOST || is_patient)
 }
@@ -268,22 +270,22 @@ impl Limits {
 }
 
 /// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
-pub(crate) fn worst_freeze(setup: &Setup) -> Params {
-    let lock = setup.as_custom();
+pub(crate) fn worst_freeze(params: &Params) -> Params {
+    let lock = params.as_custom();
     Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)
 }
 
 /// The same lock on a network on which every message takes as long as it can.
 fn slowest(lock: Params) -> Params {
     // Without any latency, steps coincide, and no fault could begin between them.
-    let latency = (lock.latency + lock.jitter).clamp(MICROSECOND, *limits::LATENCY.end());
+    let latency = (lock.latency + lock.jitter).clamp(MICROSECOND, *ranges::LATENCY.end());
     Params { latency, jitter: Duration::ZERO, ..lock }
 }
 
 /// What [`slowest`] leaves out if its latency would be out of range: the rest of the delay, for the
 /// six messages of a turn with the lock.
 fn excess_delay(lock: Params) -> Duration {
-    (lock.latency + lock.jitter).saturating_sub(*limits::LATENCY.end()) * 6
+    (lock.latency + lock.jitter).saturating_sub(*ranges::LATENCY.end()) * 6
 }
 
 /// The same run, begun so much later that what happened after `elapsed` coincides with a tick of
@@ -293,10 +295,10 @@ fn aligned(run: Params, elapsed: Duration) -> Params {
     let later = |starts: Starts, client| {
         starts.with(
             client,
-            (run.starts.of(client).since(Time::ZERO) + shift).min(*limits::START.end()),
+            (run.starts.of(client).since(Time::ZERO) + shift).min(*ranges::START.end()),
         )
     };
-    Params { starts: setup(run).clients().fold(run.starts, later), ..run }
+    Params { starts: run.setup().client_ids().fold(run.starts, later), ..run }
 }
 
 /// The run in which a pool gives B the connection that has just got the lock for A. The first
@@ -309,13 +311,9 @@ fn with_fault(run: Params, fault: Fault) -> Params {
     Params { faults: [fault].into(), ..run }
 }
 
-fn setup(run: Params) -> Setup {
-    Query::from(run).setup()
-}
-
 /// The time of the first event of a kind.
 fn first(run: Params, is: fn(EventKind) -> bool) -> Option<Time> {
-    let (mut world, mut events) = (World::new(setup(run)), Vec::new());
+    let (mut world, mut events) = (World::new(run.setup()), Vec::new());
     while world.step(&mut events) {
         if events.drain(..).any(|event| is(event.kind)) {
             return Some(world.now());

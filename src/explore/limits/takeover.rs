@@ -1,11 +1,10 @@
 //! The longest wait after a crash.
 
-use super::{
-    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, first, setup, slowest, with_fault,
-};
+use super::{A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, first, slowest, with_fault};
+use crate::link::{Params, ServiceOption, ranges};
 use crate::sim::{
-    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Params, Protocol, ServiceOption, Start,
-    Target, Time, Workload, limits,
+    Duration, Ending, EventKind, Fault, FaultKind, Outcome, Protocol, Start, Target, Time,
+    WorkloadKind,
 };
 
 /// How many seeds are tried where `unlucky` does not decide.
@@ -14,7 +13,7 @@ const SEEDS: u32 = 256;
 /// The holder dies right after it has asked for a whole lease. The next client just misses its end.
 pub fn longest(lock: Params) -> Limit {
     // With jitter, a waiter's polls can come closer to the end of a lease than on any steady network.
-    let has_margin = lock.is_timed_by_waiters() && !lock.jitter.is_zero();
+    let has_margin = lock.profile().is_timed_by_waiters() && !lock.jitter.is_zero();
     let margin = if has_margin {
         (lock.latency + lock.jitter) * 2 + excess_delay(lock)
     } else {
@@ -24,13 +23,14 @@ pub fn longest(lock: Params) -> Limit {
     let profile = lock.profile();
     let (run, crash) = worst_crash(aligned(
         lock,
-        (lock.finite_lease() + lock.latency).saturating_sub(MICROSECOND),
+        (lock.profile().finite_lease() + lock.latency).saturating_sub(MICROSECOND),
     ));
-    let waits_at_random = lock.workload != Workload::Cron && lock.expires() && !run.unlucky;
-    if lock.is_pooled() {
+    let waits_at_random =
+        lock.workload != WorkloadKind::Cron && lock.profile().expires() && !run.unlucky;
+    if lock.profile().is_pooled() {
         // The pool keeps the lock. Only chance lets the next client in.
         let mut runs = (0..SEEDS).map(|seed| Params { seed, ..run });
-        let witness = runs.find(|it| Outcome::of(setup(*it)).waits.is_empty()).unwrap_or(run);
+        let witness = runs.find(|it| Outcome::of(it.setup()).waits.is_empty()).unwrap_or(run);
         return Limit { length: Err(NoLimit::Unbounded), witness };
     }
     let mut longest = Limit { length: Ok(Duration::ZERO), witness: run };
@@ -39,7 +39,7 @@ pub fn longest(lock: Params) -> Limit {
         let Some(wait) = first(witness, |kind| matches!(kind, EventKind::Acquired { .. }))
             .map(|at| at.since(crash) + excess)
         else {
-            let is_cut_short = Outcome::of(setup(witness)).ending == Ending::CutShort;
+            let is_cut_short = Outcome::of(witness.setup()).ending == Ending::CutShort;
             let why = if is_cut_short { NoLimit::Unknown } else { NoLimit::Unbounded };
             return Limit { length: Err(why), witness };
         };
@@ -63,7 +63,7 @@ fn worst_crash(lock: Params) -> (Params, Time) {
         };
     let death = Fault::crash(A).starting(Start::At(crash));
     let mut run = with_fault(lock, death);
-    let waits = lock.workload != Workload::Cron;
+    let waits = lock.workload != WorkloadKind::Cron;
     run.unlucky = waits && lock.has_option(ServiceOption::Unlucky);
     let start = match protocol {
         Protocol::Sessions(rules)
@@ -84,20 +84,20 @@ fn worst_crash(lock: Params) -> (Params, Time) {
             if waits { run.starts.of(B) } else { just_too_early(run, crash) }
         }
     };
-    run.starts = run.starts.with(B, start.since(Time::ZERO).min(*limits::START.end()));
+    run.starts = run.starts.with(B, start.since(Time::ZERO).min(*ranges::START.end()));
     (run, crash)
 }
 
 /// The start with which a try of B arrives a microsecond before the lock is free.
 fn just_too_early(run: Params, crash: Time) -> Time {
     let expiry = first(run, |kind| matches!(kind, EventKind::Ended { .. }))
-        .unwrap_or(crash + run.finite_lease());
-    let start = expiry + run.lock_delay() - run.latency - MICROSECOND;
+        .unwrap_or(crash + run.profile().finite_lease());
+    let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
     match run.workload {
         // B's timer fires in the first period, but after A's.
-        Workload::Cron => {
+        WorkloadKind::Cron => {
             crash + Duration::from_micros(start.since(crash).as_micros() % run.every.as_micros())
         }
-        Workload::Update | Workload::Leader => start,
+        WorkloadKind::Update | WorkloadKind::Leader => start,
     }
 }

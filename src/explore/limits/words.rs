@@ -1,9 +1,10 @@
 //! The limits in words, for the page and the command line.
 
 use super::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report, covers};
+use crate::link::Params;
 use crate::show::phrases::seconds;
 use crate::show::words::{exact, list, service_words, unbroken};
-use crate::sim::{Duration, Params, Policy, Workload};
+use crate::sim::{Duration, Policy, WorkloadKind};
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
@@ -72,7 +73,7 @@ fn in_units(length: Duration) -> String {
 
 impl Report {
     fn is_scheduled(&self) -> bool {
-        self.lease.witness.workload == Workload::Cron
+        self.lease.witness.workload == WorkloadKind::Cron
     }
 
     /// Whether the reader's own timers or freeze do harm even with the lease that fits.
@@ -130,7 +131,7 @@ impl Report {
             _ => format!("{freeze} can cost you the lock."),
         };
         let data = match self.own.loss {
-            _ if lock.is_pooled() => {
+            _ if lock.profile().is_pooled() => {
                 "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
             }
             Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
@@ -157,7 +158,7 @@ impl Report {
                 " The lease that fits has a reserve beyond its deadline, so that the holder gives up in time.".into()
             }
             (Some(_), _) => String::new(),
-            (None, _) if !lock.has_lease() => String::new(),
+            (None, _) if !lock.profile().has_lease() => String::new(),
             (None, renewed) => {
                 let longest = seconds(self.lease.witness.profile().granted_lease);
                 let renewed =
@@ -174,7 +175,7 @@ impl Report {
         } else {
             ""
         };
-        let note = service_words(lock.service).limits.filter(|_| !lock.is_pooled());
+        let note = service_words(lock.service).limits.filter(|_| !lock.profile().is_pooled());
         let note = note.map(|note| format!(" {note}")).unwrap_or_default();
         (title, format!("{data}{lease}{warning}{note}"))
     }

@@ -1,7 +1,7 @@
 //! What a search looks for, and how far it goes.
 
-use crate::link::{Details, Inquiry};
-use crate::sim::{FaultKind, Frequency, Property, Setup};
+use crate::link::{Details, Inquiry, Params};
+use crate::sim::{FaultKind, Frequency, Property};
 
 /// The word for no kind at all.
 const NO_KIND: &str = "none";
@@ -58,8 +58,8 @@ impl Kinds {
     }
 
     /// Those that can happen in the runs of a setup, and can matter there.
-    pub fn possible(setup: &Setup) -> Kinds {
-        Kinds::those(|kind| !setup.tried_targets(kind).is_empty())
+    pub fn possible(params: &Params) -> Kinds {
+        Kinds::those(|kind| !params.setup().tried_targets(kind).is_empty())
     }
 
     /// Reads words with a separator between them, or the word for none.

@@ -3,9 +3,10 @@
 use super::bounds::Bounds;
 use super::injected::{InjectedFault, Size};
 use super::symmetry::Servers;
+use crate::link::{Params, ranges};
 use crate::sim::{
-    Activity, Anchor, ClientId, Duration, Fault, InjectionPoint, Monitor, Onset, Property, Setup,
-    Start, Status, Time, World, limits,
+    Activity, Anchor, ClientId, Duration, Fault, InjectionPoint, Monitor, Onset, Property, Start,
+    Status, Time, World,
 };
 
 /// The run, and its schedule so far.
@@ -27,13 +28,13 @@ pub struct Branch {
 
 impl Branch {
     /// A run that begins.
-    pub fn new(setup: Setup, bad: Property) -> Branch {
+    pub fn new(params: Params, bad: Property) -> Branch {
         Branch {
-            world: World::new(setup),
-            monitor: Monitor::new(bad, setup.params()),
+            world: World::new(params.setup()),
+            monitor: Monitor::new(bad, &params.setup()),
             at_write: [None; ClientId::MOST],
             faults: [None; Bounds::MOST as usize],
-            alike: Servers::alike(&setup),
+            alike: Servers::alike(&params),
             since: Activity::ALL,
             weight: 1,
         }
@@ -129,7 +130,7 @@ impl Branch {
     pub fn onset(&self, fault: &Fault, here: InjectionPoint) -> Onset {
         let at = self.time_of(here);
         let goes_on = |begun: &InjectedFault| begun.fault.is_like(fault) && begun.goes_on(at);
-        if at > limits::LATEST || self.faults.iter().flatten().any(goes_on) {
+        if at > ranges::LATEST || self.faults.iter().flatten().any(goes_on) {
             return Onset::Impossible;
         }
         self.world.onset(fault, here, self.since)

@@ -5,7 +5,8 @@ use super::branch::Branch;
 use super::findings::{Findings, SearchProgress};
 use super::injected::Size;
 use super::scope::Scope;
-use crate::sim::{Fault, FaultList, InjectionPoint, Onset, Outcome, Params, Setup, Status, Time};
+use crate::link::Params;
+use crate::sim::{Fault, FaultList, InjectionPoint, Onset, Outcome, Status, Time};
 
 /// A run from which others branch off.
 #[derive(Debug)]
@@ -69,8 +70,8 @@ impl Search {
     pub const BUDGET: u64 = 100_000_000;
 
     /// A search in the runs of a setup that has not begun.
-    pub fn new(setup: &Setup, bounds: Bounds) -> Search {
-        let scope = Scope::new(setup, bounds);
+    pub fn new(params: &Params, bounds: Bounds) -> Search {
+        let scope = Scope::new(params, bounds);
         let mut search = Search {
             scope,
             asked: bounds.max_faults,
@@ -308,7 +309,7 @@ impl Search {
     fn take(&mut self, branch: &Branch) {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
-            let base = self.scope.base().params();
+            let base = self.scope.base();
 
             // Of the faults that begin in the same microsecond, those that were added come first.
             let Some(faults) = FaultList::of(branch.faults().chain(base.faults.iter().copied()))
@@ -317,8 +318,8 @@ impl Search {
             };
             let params = Params { faults, ..*base };
             // Its link may leave out other steps than the search did.
-            let replays = |setup| self.bounds().property.is_in(&Outcome::of(setup));
-            if !branch.has_gaps() || Setup::new(params).is_ok_and(replays) {
+            let replays = |given: Params| self.bounds().property.is_in(&Outcome::of(given.setup()));
+            if !branch.has_gaps() || params.checked().is_some_and(replays) {
                 self.best = Some((size, params));
             }
         }
@@ -341,7 +342,7 @@ mod tests {
 
     fn begun(link: &str, bounds: &str) -> Search {
         let bounds = Bounds::read(bounds).expect("these are bounds");
-        Search::new(&Query::parse(link).0.setup(), bounds)
+        Search::new(&Query::parse(link).0.params.settled(), bounds)
     }
 
     /// How many schedules are decided if no server stands for another one.

@@ -1,7 +1,6 @@
 //! What a search reports.
 
-use crate::link::Query;
-use crate::sim::Params;
+use crate::link::{Params, Query};
 
 /// What came of a search, or has come of it so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,6 +1,7 @@
 //! A fault that the search has started, and the order that decides which run is the smallest.
 
-use crate::sim::{Duration, Extent, Fault, Target, Time, limits};
+use crate::link::ranges;
+use crate::sim::{Duration, Extent, Fault, Target, Time};
 
 /// A fault that has begun.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -32,7 +33,7 @@ impl InjectedFault {
             _ if self.is_open => now.since(self.at),
             Extent::Instant => Duration::ZERO,
             Extent::For(amount) | Extent::By(amount) => amount,
-            Extent::Forever => *limits::FAULT.end(),
+            Extent::Forever => *ranges::FAULT.end(),
         }
     }
 }

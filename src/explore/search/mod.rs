@@ -1,20 +1,20 @@
 //! Adds a few faults to a run, and searches all such runs for one that goes wrong.
 //!
-//! A [`Search`] takes a [`Setup`](crate::sim::Setup) and [`Bounds`], and tries all schedules of
+//! A [`Search`] takes a [`Params`](crate::sim::Params) and [`Bounds`], and tries all schedules of
 //! faults within these, the fewest faults first:
 //!
 //! ```
 //! use lock_simulator::explore::search::{Bounds, Search};
-//! use lock_simulator::sim::{Outcome, Params, ServiceKind, Setup};
+//! use lock_simulator::sim::{Outcome, Params, ServiceKind, Params};
 //!
 //! let bounds = Bounds::read("overwritten:1:delay").expect("these are bounds");
 //! let redis = Params { service: ServiceKind::Redis, ..Params::default() };
-//! let setup = Setup::new(redis).expect("this can be run");
+//! let setup = redis.checked().expect("this can be run");
 //! let mut search = Search::new(&setup, bounds);
 //! while search.advance(1_000) {}
 //! let found = search.findings();
 //! let params = found.counterexample.expect("nothing holds a late write back");
-//! let setup = Setup::new(params).expect("what is found can be run");
+//! let setup = params.checked().expect("what is found can be run");
 //! assert!(bounds.property.is_in(&Outcome::of(setup)));
 //! ```
 //!

@@ -1,40 +1,37 @@
 //! Which faults a search can add to a run, and for how long.
 
 use super::bounds::{Bounds, Kinds};
+use crate::link::{Params, Restart, Scenario, ranges};
 use crate::show::words::{fault_names, instant};
-use crate::sim::{
-    Duration, Extent, Fault, FaultKind, FaultList, Params, Restart, Scenario, Setup, TargetKind,
-    Trial, Workload, limits,
-};
+use crate::sim::{Duration, Extent, Fault, FaultKind, FaultList, TargetKind, Trial, WorkloadKind};
 
 /// The run that a search adds faults to. It keeps the faults of a custom run, but not those of any
 /// other scenario.
-pub fn base(setup: &Setup) -> Setup {
-    let params = setup.params();
+pub fn base(params: &Params) -> Params {
     let own = params.scenario == Scenario::Custom;
     let faults = if own { params.faults } else { FaultList::default() };
-    Setup::new(Params { faults, ..setup.as_custom() }).unwrap_or(*setup)
+    Params { faults, ..params.as_custom() }.checked().unwrap_or(*params)
 }
 
 /// Some bounds, fitted to the runs of a setup.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Scope {
-    setup: Setup,
-    base: Setup,
+    params: Params,
+    base: Params,
     bounds: Bounds,
 }
 
 impl Scope {
     /// Fits bounds to the runs of a setup.
-    pub fn new(setup: &Setup, bounds: Bounds) -> Scope {
-        let base = base(setup);
+    pub fn new(params: &Params, bounds: Bounds) -> Scope {
+        let base = base(params);
         let most = bounds.max_faults.min(room(&base));
         let kinds = bounds.kinds.both(Kinds::possible(&base));
-        Scope { setup: *setup, base, bounds: Bounds { max_faults: most, kinds, ..bounds } }
+        Scope { params: *params, base, bounds: Bounds { max_faults: most, kinds, ..bounds } }
     }
 
     /// The run that faults are added to.
-    pub fn base(&self) -> &Setup {
+    pub fn base(&self) -> &Params {
         &self.base
     }
 
@@ -46,7 +43,7 @@ impl Scope {
 
     /// Whether the setup's scenario has faults that are left out.
     pub(crate) fn leaves_faults_out(&self) -> bool {
-        self.base.faults().is_empty() && !self.setup.faults().is_empty()
+        self.base.setup().faults.is_empty() && !self.params.setup().faults.is_empty()
     }
 
     /// Why none of the faults that are asked for can be added, if none can.
@@ -69,36 +66,42 @@ impl Scope {
     /// but not longer than a fault can be.
     pub fn longest(&self) -> Duration {
         let base = &self.base;
-        let params = base.params();
-        let work = base.clients().map(|client| base.job(client).work).max().unwrap_or_default();
+        let params = base;
+        let work = base
+            .setup()
+            .client_ids()
+            .map(|client| base.setup().clients[client].work)
+            .max()
+            .unwrap_or_default();
         // The next scheduled job comes a period later, and a holder may try for a whole deadline.
-        let period = if params.workload == Workload::Cron { params.every } else { Duration::ZERO };
+        let period =
+            if params.workload == WorkloadKind::Cron { params.every } else { Duration::ZERO };
         let patience = period + params.hold + params.deadline.unwrap_or_default();
-        let service = params.profile().handover;
+        let service = params.setup().handover();
         let messages = (params.latency + params.jitter) * 5;
-        let starts = || base.clients().map(|client| params.starts.of(client));
+        let starts = || base.setup().client_ids().map(|client| params.starts.of(client));
         let first = starts().min().unwrap_or_default();
         let span = starts().max().unwrap_or_default().since(first);
-        let own = base.faults().iter().fold(span, |sum, fault| sum + fault.length());
-        let left_out = self.setup.faults().iter().map(|fault| fault.length()).max();
-        ((params.finite_lease() + patience + work + service + messages) * 2 + own)
+        let own = base.setup().faults.iter().fold(span, |sum, fault| sum + fault.length());
+        let left_out = self.params.setup().faults.iter().map(|fault| fault.length()).max();
+        ((params.profile().finite_lease() + patience + work + service + messages) * 2 + own)
             .max(left_out.unwrap_or_default())
             .round_up(Duration::from_secs(1))
-            .min(*limits::FAULT.end())
+            .min(*ranges::FAULT.end())
     }
 
     /// How far a clock is set forward: by half the lease, or by a second more than the lease.
     pub fn jumps(&self) -> [Duration; 2] {
-        let lease = self.base.params().finite_lease();
+        let lease = self.base.profile().finite_lease();
         [lease / 2, lease + Duration::from_secs(1)]
     }
 
     /// How long a server is down: for 0.1 s, or for a second more than the lease. Servers that come
     /// back only after a lease are always down for the longer time.
     pub fn downs(&self) -> Vec<Duration> {
-        let params = self.base.params();
+        let params = &self.base;
         let after_a_lease =
-            (params.finite_lease() + Duration::from_secs(1)).min(*limits::FAULT.end());
+            (params.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end());
         match params.restart {
             Restart::Delayed => vec![after_a_lease],
             Restart::Prompt => vec![Duration::from_millis(100), after_a_lease],
@@ -112,7 +115,7 @@ impl Scope {
         for kind in self.bounds.kinds.iter() {
             let extents: Vec<Extent> =
                 kind.rules().trials.iter().flat_map(|&it| self.extents(it)).collect();
-            for target in self.base.tried_targets(kind) {
+            for target in self.base.setup().tried_targets(kind) {
                 faults.extend(extents.iter().map(|&extent| Fault::new(kind, target, extent)));
             }
         }
@@ -159,8 +162,8 @@ impl Scope {
         if most > 1 {
             sentences.push("Schedules that turn out alike are not all counted.".into());
         }
-        let params = self.base.params();
-        if params.is_random() {
+        let params = &self.base;
+        if params.setup().is_random() {
             sentences.push(format!(
                 "What depends on chance is as with seed {}, and no other is tried.",
                 params.seed
@@ -201,7 +204,7 @@ fn begin(kinds: Kinds) -> Option<String> {
         true => ". It can also strike a client just before its first write",
         false => "",
     };
-    let latest = instant(limits::LATEST);
+    let latest = instant(ranges::LATEST);
     (kinds != Kinds::NONE.with(FaultKind::Delay, true))
         .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
 }
@@ -215,6 +218,6 @@ fn any_of(names: &[String]) -> String {
 }
 
 /// How many faults can be added to a run.
-fn room(base: &Setup) -> u8 {
-    (FaultList::MOST - base.params().faults.len()) as u8
+fn room(base: &Params) -> u8 {
+    (FaultList::MOST - base.faults.len()) as u8
 }

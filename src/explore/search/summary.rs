@@ -3,10 +3,11 @@
 use super::bounds::Bounds;
 use super::findings::{Findings, SearchAnswer};
 use super::scope::{Scope, base};
+use crate::link::Params;
 use crate::show::words::{
     Tense, exact, fault_clause, grouped, instant, policy_name, property_clause, service_name,
 };
-use crate::sim::{Anchor, Fault, Outcome, OutcomeClass, Params, Setup, Start, Workload};
+use crate::sim::{Anchor, Fault, Outcome, OutcomeClass, Start, WorkloadKind};
 
 /// A run that goes wrong.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -20,8 +21,11 @@ pub struct Counterexample {
 impl Counterexample {
     /// What a search has found, if it has.
     fn of(findings: &Findings) -> Option<Counterexample> {
-        let setup = Setup::new(findings.counterexample?).ok()?;
-        Some(Counterexample { query: findings.query()?, class: Outcome::of(setup).class() })
+        let params = (findings.counterexample?).checked()?;
+        Some(Counterexample {
+            query: findings.query()?,
+            class: Outcome::of(params.setup()).class(),
+        })
     }
 }
 
@@ -44,8 +48,8 @@ pub struct SearchSummary {
 
 impl SearchSummary {
     /// What came of a search in the runs of a setup.
-    pub fn new(setup: &Setup, bounds: &Bounds, findings: &Findings) -> SearchSummary {
-        let scope = Scope::new(setup, *bounds);
+    pub fn new(params: &Params, bounds: &Bounds, findings: &Findings) -> SearchSummary {
+        let scope = Scope::new(params, *bounds);
         let base = scope.base();
         let answer = findings.answer();
         let bad = property_clause(bounds.property);
@@ -90,12 +94,12 @@ impl SearchSummary {
 }
 
 /// Whether a run can lose data, or send an e-mail twice, in one or two sentences.
-pub fn in_plain_words(setup: &Setup, findings: &Findings) -> String {
-    let base = base(setup);
+pub fn in_plain_words(params: &Params, findings: &Findings) -> String {
+    let base = base(params);
     let added: Vec<&Fault> = added(&base, findings).collect();
-    let harms = match setup.params().workload {
-        Workload::Update | Workload::Leader => "loses data",
-        Workload::Cron => "sends an e-mail twice",
+    let harms = match params.workload {
+        WorkloadKind::Update | WorkloadKind::Leader => "loses data",
+        WorkloadKind::Cron => "sends an e-mail twice",
     };
     match (findings.answer(), added.as_slice()) {
         (SearchAnswer::Yes, []) => format!("It {harms} without an added fault."),
@@ -127,16 +131,16 @@ pub fn runs(number: u64) -> String {
 }
 
 /// The faults that the search has added to the run that goes wrong.
-fn added<'a>(base: &Setup, findings: &'a Findings) -> impl Iterator<Item = &'a Fault> + use<'a> {
+fn added<'a>(base: &Params, findings: &'a Findings) -> impl Iterator<Item = &'a Fault> + use<'a> {
     let faults = findings.counterexample.iter().flat_map(|params| params.faults.iter());
-    let own = base.params().faults.len();
+    let own = base.faults.len();
     let all = faults.clone().count();
     faults.take(all.saturating_sub(own))
 }
 
 /// A fault of a list, and when it begins.
-fn fault_told(fault: &Fault, setup: &Setup) -> String {
-    let what = fault_clause(fault, setup, Tense::Present);
+fn fault_told(fault: &Fault, params: &Params) -> String {
+    let what = fault_clause(fault, &params.setup(), Tense::Present);
     match fault.start {
         // A late write begins when it is sent, whatever its start says.
         _ if fault.target.writer().is_some() => what,
@@ -158,9 +162,9 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
 }
 
 /// The settings that an answer is about, in a few words.
-fn asked(setup: &Setup) -> String {
-    let Params { service, storage, clients, work, .. } = *setup.params();
-    let faults = match setup.params().faults.len() {
+fn asked(params: &Params) -> String {
+    let Params { service, storage, clients, work, .. } = *params;
+    let faults = match params.faults.len() {
         0 => String::new(),
         1 => ", with the fault that is set".into(),
         count => format!(", with the {count} faults that are set"),
@@ -169,7 +173,8 @@ fn asked(setup: &Setup) -> String {
         "{}, the storage checks {}, {}, work of {}, {clients} clients{faults}",
         service_name(service),
         policy_name(storage),
-        setup
+        params
+            .setup()
             .granted_lease()
             .finite()
             .map_or("no expiry".into(), |it| format!("a lease of {}", exact(it))),
@@ -185,9 +190,9 @@ mod tests {
     use crate::sim::ServiceKind;
 
     fn told(link: &str, bounds: &str) -> SearchSummary {
-        let setup = Query::parse(link).0.setup();
+        let params = Query::parse(link).0.params.settled();
         let bounds = Bounds::read(bounds).expect("these are bounds");
-        SearchSummary::new(&setup, &bounds, &Search::new(&setup, bounds).finish())
+        SearchSummary::new(&params, &bounds, &Search::new(&params, bounds).finish())
     }
 
     #[test]
@@ -204,8 +209,8 @@ mod tests {
     fn what_was_looked_for_may_be_no_worse_than_a_risk() {
         let link = "scenario=normal&storage=fencing";
         let bad = told(link, "overlap:1").bad.expect("a pause is longer than a lease");
-        let setup = Query::parse(&bad.query).0.setup();
-        assert_eq!(Outcome::of(setup).class(), bad.class);
+        let params = Query::parse(&bad.query).0.params.settled();
+        assert_eq!(Outcome::of(params.setup()).class(), bad.class);
         assert_eq!(bad.class, OutcomeClass::AtRisk);
     }
 
@@ -271,12 +276,12 @@ mod tests {
     #[test]
     fn every_kind_of_fault_can_be_told() {
         let params = Params { service: ServiceKind::Redlock, ..Params::default() };
-        let setup = Setup::new(params).expect("a possible run");
+        let given = params.checked().expect("a possible run");
         let list = "pause:A:write:2,crash:B:0.25,cut:A-service:1:3,cut:B-redis2:1,jump:redis3:2:6,\
                     crash:redis1:2:0.1,delay:A-storage:write:4,failover:service:1,back:A:1:6,\
                     split:A:1:10";
         let told: Vec<String> =
-            faults::parse(list).0.iter().map(|fault| fault_told(fault, &setup)).collect();
+            faults::parse(list).0.iter().map(|fault| fault_told(fault, &given)).collect();
         let wanted = [
             "after A has decided to write, and before anything else, A freezes for 2 s",
             "0.25 s into the run B crashes",

@@ -1,6 +1,7 @@
 //! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
 
-use crate::sim::{ServerId, Setup};
+use crate::link::Params;
+use crate::sim::ServerId;
 
 /// Some lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -9,12 +10,12 @@ pub struct Servers(u8);
 impl Servers {
     /// The servers that behave alike, because no fault of the setup hits a single one of them. With
     /// jitter there are none, because the messages of each take their own time.
-    pub fn alike(setup: &Setup) -> Servers {
+    pub fn alike(params: &Params) -> Servers {
         let mut servers = Servers(0);
-        if setup.params().jitter.is_zero() {
-            servers.0 = (1 << setup.servers()) - 1;
+        if params.jitter.is_zero() {
+            servers.0 = (1 << params.setup().servers()) - 1;
         }
-        for fault in setup.faults().iter() {
+        for fault in params.setup().faults.iter() {
             if let Some(server) = fault.target.server() {
                 servers.remove(server);
             }

@@ -2,7 +2,8 @@
 
 use super::Unit::{Choice, GoSeconds, Iso, Millis, Minutes, Seconds};
 use super::{Field, Library, Unit};
-use crate::sim::{Renewal, Workload};
+use crate::link::choices::Renewal;
+use crate::sim::WorkloadKind;
 
 const fn field(name: &'static str, key: &'static str, unit: Unit) -> Field {
     Field { name, key, unit, applies: |_| true }
@@ -84,7 +85,7 @@ pub const LIBRARIES: &[Library] = &[
             field("timeout", "lease", Seconds),
             field("sleep", "retry", Seconds),
             Field {
-                applies: |it| it.workload != Workload::Leader,
+                applies: |it| it.workload != WorkloadKind::Leader,
                 ..field(
                     "reacquire()",
                     "renew",

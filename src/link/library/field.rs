@@ -1,8 +1,9 @@
 //! One setting of a library, in that library's unit.
 
+use crate::link::params::Params;
 use crate::link::value::parse_seconds;
 use crate::link::{KEYS, Key, Query, Value};
-use crate::sim::{Duration, Params, Protocol};
+use crate::sim::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -64,8 +65,10 @@ impl Field {
         let Some(key) = self.key() else { return String::new() };
         let mut params = *params;
         // No library knows the value `auto`.
-        if let Protocol::Record(rules) = params.profile().protocol {
-            (params.deadline, params.interval) = (Some(rules.deadline), Some(rules.retry));
+        if params.profile().is_timed_by_waiters() {
+            let setup = params.setup();
+            (params.deadline, params.interval) =
+                (setup.renewal_deadline(), Some(setup.renewal_interval()));
         }
         let value = (key.get)(&params.into());
         match (self.unit, value.length()) {

@@ -6,8 +6,9 @@ mod field;
 pub use entries::LIBRARIES;
 pub use field::{Field, Unit};
 
+use super::params::Params;
 use super::{Key, Query, schema};
-use crate::sim::{Duration, Params, Protocol};
+use crate::sim::{Duration, RecordRules};
 
 /// The values of the key `library`.
 pub(super) static WORDS: [&str; LIBRARIES.len() + 1] = {
@@ -107,22 +108,19 @@ impl Library {
 /// The sources are `NewLeaderElector` of client-go, and `LockConfiguration` of ShedLock.
 pub fn refusal(params: &Params) -> Option<String> {
     let lease = params.lease;
-    match params.profile().protocol {
-        Protocol::Record(rules) if rules.deadline >= lease => Some(format!(
-            "client-go refuses deadline={}: RenewDeadline must be below LeaseDuration, {lease} s.",
-            rules.deadline
+    let setup = params.setup();
+    let (profile, jitter) = (setup.profile(), RecordRules::jitter(setup.renewal_interval()));
+    match setup.renewal_deadline().filter(|_| profile.is_timed_by_waiters()) {
+        Some(deadline) if deadline >= lease => Some(format!(
+            "client-go refuses deadline={deadline}: RenewDeadline must be below LeaseDuration, {lease} s."
         )),
-        Protocol::Record(rules) if rules.deadline <= rules.retry_jitter => Some(format!(
-            "client-go refuses deadline={}: RenewDeadline must be above 1.2 times RetryPeriod, {} s.",
-            rules.deadline, rules.retry_jitter
+        Some(deadline) if deadline <= jitter => Some(format!(
+            "client-go refuses deadline={deadline}: RenewDeadline must be above 1.2 times RetryPeriod, {jitter} s."
         )),
-        Protocol::Keys(rules) if rules.hold > lease => Some(format!(
+        None if profile.keeps_hold() && params.hold > lease => Some(format!(
             "ShedLock refuses hold={}: lockAtLeastFor must not be above lockAtMostFor, {lease} s.",
-            rules.hold
+            params.hold
         )),
-        Protocol::Record(_)
-        | Protocol::Keys(_)
-        | Protocol::Sessions(_)
-        | Protocol::Connection(_) => None,
+        Some(_) | None => None,
     }
 }

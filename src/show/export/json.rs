@@ -8,7 +8,8 @@ use crate::sim::{Event, EventKind, Trace};
 
 /// A run as JSON: its query, verdict and outcome, the places of the events that prove each fact, and the
 /// events, with a sentence where the log tells of them.
-pub fn json(trace: &Trace, query: &str) -> String {
+pub fn json(run: &Run, query: &str) -> String {
+    let trace = &run.trace;
     let lines = words::log(trace);
     let text = |event: usize| told(&lines, event).map(|line| &line.text);
     let mut outcome = value!(trace.outcome);
@@ -24,7 +25,7 @@ pub fn json(trace: &Trace, query: &str) -> String {
         .iter()
         .filter_map(|proof| Some((proof.property.proof_key()?.into(), value!(proof.events))))
         .collect();
-    let Verdict { title, reason, causes, .. } = verdict(&Run::new(trace.clone()));
+    let Verdict { title, reason, causes, .. } = verdict(run);
     let verdict = value!({ "title": title, "reason": reason, "causes": causes });
     value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
 }

@@ -7,7 +7,7 @@ use crate::show::{Run, Verdict, verdict, words};
 /// The steps of a run as plain text, below its settings, its outcome and the address at which the
 /// page shows it.
 pub fn log(query: &Query, href: &str) -> String {
-    let run = Run::of(query.setup());
+    let run = Run::of(query.params);
     let settings: String = settings(query).iter().map(|setting| format!("{setting}\n")).collect();
     let Verdict { title, reason, .. } = verdict(&run);
     format!("{href}\n\n{settings}\n{title} {reason}\n\n{}", words::log_text(&run.trace))

@@ -19,8 +19,8 @@ pub use open::{LONGEST, check_length, open};
 pub use raster::pixels;
 pub use settings::{Setting, settings};
 
-use crate::link::Query;
-use crate::sim::{Params, Policy};
+use crate::link::{Params, Query};
+use crate::sim::Policy;
 
 /// The address of a query on a page, made from the present address of that page. It leads to the
 /// whole page, and not to an embedded figure.

@@ -50,7 +50,7 @@ impl Drawing<'_> {
         self.dots(from + 2.0, self.seen_x(end) - 2.0, lane.middle(), edge);
         let is_stuck = end == NEVER && self.run.trace.outcome.waiting.contains(&client.id);
         let label = if is_stuck {
-            let service = service_name(self.run.setup().params().service);
+            let service = service_name(self.run.setup().service.kind());
             let mut words = forms(["never gets the lock", "never gets it"]);
             if client.cut_off().is_some() {
                 words.insert(0, format!("cut off from {service}, and never gets the lock"));
@@ -129,14 +129,14 @@ impl Drawing<'_> {
         let Some(got) = client.got else {
             return;
         };
-        let service = service_name(self.run.setup().params().service);
+        let service = service_name(self.run.setup().service.kind());
         let cut = client.cut_off().filter(|cut| cut.span.to > got);
         let woke =
             client.freezes.iter().filter(|freeze| freeze.from >= got).map(|freeze| freeze.to);
         let free = woke.max().unwrap_or(got).max(got);
         let has = client.lost.unwrap_or(client.done);
         let waited = client.sent.zip(client.answered).map(|(sent, answered)| answered.since(sent));
-        let latency = self.run.setup().params().latency;
+        let latency = self.run.setup().latency;
         let is_slow =
             waited.is_some_and(|wait| wait > (latency * 5).max(Duration::from_millis(300)));
         let worked = client
@@ -185,7 +185,7 @@ impl Drawing<'_> {
         let both = both && !self.run.trace.events.iter().any(renews_blindly);
         let why = client.turn.and_then(|turn| self.run.turns[turn].why);
         let is_misjudged =
-            why == Some(Ended::Expired) && self.run.setup().params().goes_by_client_clocks();
+            why == Some(Ended::Expired) && self.run.setup().profile().goes_by_client_clocks();
         let both = both && why != Some(Ended::Revoked) && !is_misjudged;
         let is_left_behind = |event: &Event| event.kind.left_behind() == Some(client.id);
         let words = if self.run.trace.events.iter().any(is_left_behind) {

@@ -127,7 +127,7 @@ impl<'a> Drawing<'a> {
         };
         let later =
             |id| self.thinned(run.later.iter().filter(|it| it.id == id), self.least_apart(), span);
-        run.clients.iter().chain(run.setup().clients().flat_map(later)).collect()
+        run.clients.iter().chain(run.setup().client_ids().flat_map(later)).collect()
     }
 
     /// How far apart two bars have to begin, in pixels. A single update is drawn in full.

@@ -1,10 +1,11 @@
 //! Draws the flag on the axis. A fault that ends after it loses data.
 
 use super::drawing::{Drawing, Layer};
+use crate::link::Scenario;
 use crate::show::ink::Ink;
 use crate::show::run::NEVER;
 use crate::show::shape::{Look, Pen, width};
-use crate::sim::{Policy, Scenario};
+use crate::sim::Policy;
 
 /// The size of the words beside the flag.
 const SIZE: i32 = 13;
@@ -40,7 +41,7 @@ impl Drawing<'_> {
     }
 
     fn flag_words(&self, is_open: bool) -> &'static [&'static str] {
-        let params = self.run.setup().params();
+        let params = &self.run.params;
         if params.storage == Policy::Fencing && !is_open {
             return &[
                 "data is lost if A wakes here, even with tokens",

@@ -1,12 +1,13 @@
 //! The places that a reader can drag: the end of the first lease, and the end of A’s fault.
 
 use super::drawing::{Drawing, Layer};
+use crate::link::Scenario;
 use crate::show::ink::Ink;
 use crate::show::phrases::seconds;
 use crate::show::run::{NEVER, Run};
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::Weight;
-use crate::sim::{ClientId, Duration, Ended, Scenario, Time};
+use crate::sim::{ClientId, Duration, Ended, Time};
 
 /// What is changed by pulling.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -56,7 +57,7 @@ pub fn handles(run: &Run) -> Vec<Handle> {
         return Vec::new();
     }
     let a = run.client(ClientId::A);
-    let params = run.setup().params();
+    let params = &run.params;
     let lease = run.turns.first().filter(|turn| {
         turn.client == ClientId::A
             && turn.why == Some(Ended::Expired)

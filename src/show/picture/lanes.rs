@@ -114,7 +114,7 @@ impl Lanes {
             sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font + 3));
         }
         let is_thin = view.form == Form::Thin;
-        if is_thin && run.setup().params().storage == Policy::Fencing {
+        if is_thin && run.setup().check.policy() == Policy::Fencing {
             sizes.disc = 10.0;
         }
         let mut y = sizes.top;

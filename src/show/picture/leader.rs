@@ -35,7 +35,7 @@ impl Drawing<'_> {
             );
             self.label(4, Label { ground: Ground::OverTears(Ink::of(client)), ..label });
         }
-        for client in run.setup().clients() {
+        for client in run.setup().client_ids() {
             let own = run
                 .saved
                 .iter()

@@ -231,7 +231,7 @@ impl Drawing<'_> {
         let ended = |turn: &&Turn| turn.span.to == at && turn.why != Some(Ended::Released);
         let gone = run.turns.iter().find(ended).map(|turn| turn.client);
         let server = server_name(fault.server, run.setup());
-        let service = service_name(run.setup().params().service);
+        let service = service_name(run.setup().service.kind());
         let effect = |left: &str| match (gone, run.servers()) {
             (Some(client), Some(servers)) => {
                 format!(": {client} has{left} {} of {servers}", run.servers_left(client, at))
@@ -308,7 +308,7 @@ impl Drawing<'_> {
         if self.view.form == Form::Thin {
             return;
         }
-        let what = if self.run.setup().params().has_lease() { "a lease" } else { "the lock" };
+        let what = if self.run.setup().profile().has_lease() { "a lease" } else { "the lock" };
         let names = crate::show::words::clients(&double.clients);
         let words = vec![
             format!("{names} both have {what}"),

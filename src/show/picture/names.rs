@@ -13,7 +13,7 @@ const SMALL: i32 = 13;
 
 impl Drawing<'_> {
     pub fn draw_names(&mut self) {
-        let params = self.run.setup().params();
+        let params = &self.run.params;
         let service = service_name(params.service);
         if let Some(lane) = self.lanes.lock {
             let meaning = match self.run.servers() {
@@ -40,10 +40,10 @@ impl Drawing<'_> {
     }
 
     pub fn name_storage(&mut self) {
-        let check = check(self.run.setup().params().storage);
+        let check = check(self.run.setup().check.policy());
         self.name(
             self.lanes.storage,
-            &capital(receiver_name(self.run.setup().params())),
+            &capital(receiver_name(self.run.params.workload)),
             check,
             19.0,
         );

@@ -8,7 +8,7 @@ use crate::show::phrases::about;
 use crate::show::run::{ClientAttempt, Interval, NEVER};
 use crate::show::shape::Look;
 use crate::show::space::{Near, Wish};
-use crate::sim::Workload;
+use crate::sim::WorkloadKind;
 
 impl Drawing<'_> {
     /// A hollow bar while a client's work stands still.
@@ -33,9 +33,9 @@ impl Drawing<'_> {
     pub fn draw_idle(&mut self) {
         let (run, lanes) = (self.run, &self.lanes.clients);
         let is_shown = |idle: &Interval| match run.workload() {
-            Workload::Update => idle.to == NEVER,
-            Workload::Cron => false,
-            Workload::Leader => true,
+            WorkloadKind::Update => idle.to == NEVER,
+            WorkloadKind::Cron => false,
+            WorkloadKind::Leader => true,
         };
         let Some(idle) = run.longest_idle().filter(is_shown) else {
             return;

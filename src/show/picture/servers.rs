@@ -112,7 +112,7 @@ impl Drawing<'_> {
         let run = self.run;
         let from = self.x(turn.span.from);
         // A client's last servers answer a little later than those that make its majority.
-        let soon = turn.span.from + run.setup().params().latency * 2;
+        let soon = turn.span.from + run.setup().latency * 2;
         let key = |server: usize| {
             run.keys.iter().find(|key| {
                 key.server.index() == server

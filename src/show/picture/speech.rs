@@ -7,7 +7,7 @@ use crate::show::ink::Ink;
 use crate::show::run::ClientAttempt;
 use crate::show::shape::{Look, Pen, width};
 use crate::show::space::{Area, Weight};
-use crate::sim::{ClientId, Duration, GaveUp, Time, Workload};
+use crate::sim::{ClientId, Duration, GaveUp, Time, WorkloadKind};
 
 /// A speech bubble.
 pub struct Speech {
@@ -24,7 +24,7 @@ pub struct Speech {
 
 impl Drawing<'_> {
     pub fn draw_speech(&mut self) {
-        if self.view.form == Form::Thin || self.run.workload() == Workload::Cron {
+        if self.view.form == Form::Thin || self.run.workload() == WorkloadKind::Cron {
             return;
         }
         let losers = self.run.loss().map(|loss| loss.lost.clone()).unwrap_or_default();

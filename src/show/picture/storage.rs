@@ -9,7 +9,7 @@ use crate::show::run::{NEVER, Refused, Saved};
 use crate::show::shape::{Look, Pen, Point};
 use crate::show::space::{Near, Weight, Wish};
 use crate::show::words::service_name;
-use crate::sim::{ClientId, Refusal, Workload};
+use crate::sim::{ClientId, Refusal, WorkloadKind};
 
 /// A piece that falls out of a part that is hit.
 struct Piece {
@@ -72,9 +72,9 @@ fn spread(room: f64) -> f64 {
 impl Drawing<'_> {
     pub fn draw_storage(&mut self) {
         match self.run.workload() {
-            Workload::Update => self.draw_file(),
-            Workload::Cron => self.draw_inbox(),
-            Workload::Leader => self.draw_terms(),
+            WorkloadKind::Update => self.draw_file(),
+            WorkloadKind::Cron => self.draw_inbox(),
+            WorkloadKind::Leader => self.draw_terms(),
         }
     }
 
@@ -282,7 +282,7 @@ impl Drawing<'_> {
 
     fn refusal_words(&self, refusal: &Refused) -> Vec<String> {
         let client = refusal.write.client;
-        let service = service_name(self.run.setup().params().service);
+        let service = service_name(self.run.setup().service.kind());
         let mut words = match refusal.why {
             Refusal::Token { highest } => match refusal.write.token {
                 Some(token) => vec![format!("Refused: {token} is below {highest}")],

@@ -8,12 +8,12 @@ use crate::show::phrases::{about, carried};
 use crate::show::run::Arrival;
 use crate::show::shape::{Look, Pen, Point, Shape, Text};
 use crate::show::space::{Near, Weight, Wish};
-use crate::sim::{ClientId, Time, Workload};
+use crate::sim::{ClientId, Time, WorkloadKind};
 
 impl Drawing<'_> {
     pub fn draw_writes(&mut self) {
         let mut arrivals = self.run.featured_arrivals();
-        if self.run.workload() == Workload::Cron {
+        if self.run.workload() == WorkloadKind::Cron {
             arrivals = self.thinned(arrivals, self.least_apart(), |it| (it.write.sent, it.at));
         }
         for arrival in &arrivals {
@@ -71,7 +71,7 @@ impl Drawing<'_> {
             let below = self.lanes.clients.get(client.index() + 1).unwrap_or(&self.lanes.storage);
             let y = (from.1 + below.top) / 2.0;
             let x = at((y - from.1) / (to.1 - from.1)).0;
-            let latency = self.run.setup().params().latency;
+            let latency = self.run.setup().latency;
             let route = about(arrival.at.since(arrival.write.sent).saturating_sub(latency));
             let words = vec![
                 format!("{client}’s write is on its way for {route}"),

@@ -4,9 +4,10 @@ use super::{
     ClientAttempt, ClockSet, DelayedMessage, Interval, Key, NEVER, Partition, ServiceFault,
     ServiceFaultKind, Turn,
 };
+use crate::link::Scenario;
 use crate::sim::{
-    ClientId, Ended, Ending, Event, EventKind, GaveUp, Node, Scenario, Skip, Span, SpanKind, Time,
-    Trace, Workload,
+    ClientId, Ended, Ending, Event, EventKind, GaveUp, Node, Skip, Span, SpanKind, Time, Trace,
+    WorkloadKind,
 };
 
 /// The shortest time that a picture shows.
@@ -17,7 +18,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
     let mut client = idle(id, Time::ZERO);
     let mut tries = Vec::new();
     // A client of etcd renews once when it hears that it has the lock, which is no news.
-    let soon = trace.setup.params().interval_for(trace.setup.granted_lease()) * 3 / 4;
+    let soon = trace.setup.renewal_interval() * 3 / 4;
     for Event { at, kind, .. } in trace.events.iter().filter(|event| event.client() == Some(id)) {
         let at = *at;
         match *kind {
@@ -29,7 +30,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
                 client.renewals.push(at);
             }
             EventKind::Read { .. } => client.read = Some(at),
-            EventKind::PromiseOver if trace.setup.params().has_lease() => {
+            EventKind::PromiseOver if trace.setup.profile().has_lease() => {
                 client.lease_over = Some(at)
             }
             EventKind::LearnedLoss { heeded: true, .. } => client.learned = Some(at),
@@ -187,11 +188,11 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
 }
 
 /// When the last thing happens that is worth a look.
-pub fn end(trace: &Trace) -> Time {
+pub fn end(trace: &Trace, scenario: Scenario) -> Time {
     let counts = |event: &&Event| is_worth_a_look(&event.kind);
     let last = trace.events.iter().rfind(counts).map_or(Time::ZERO, |event| event.at);
     // A cut that the scenario is about is shown to its end.
-    let shows_cut = trace.setup.params().scenario == Scenario::Partition;
+    let shows_cut = scenario == Scenario::Partition;
     let cuts = trace.events.iter().filter_map(|event| match event.kind {
         EventKind::CutOff { server: None, length: Some(length) } if shows_cut => {
             Some(event.at + length)
@@ -200,9 +201,9 @@ pub fn end(trace: &Trace) -> Time {
     });
     let end = cuts.chain([last, SHORTEST]).max().unwrap_or(SHORTEST);
     // A lock that stays with an idle holder is shown for longer than a lease.
-    let is_stranded =
-        !trace.setup.params().expires() || trace.events.iter().any(|it| it.kind == EventKind::Hung);
-    let is_scheduled = trace.setup.params().workload == Workload::Cron;
+    let is_stranded = !trace.setup.profile().expires()
+        || trace.events.iter().any(|it| it.kind == EventKind::Hung);
+    let is_scheduled = trace.setup.workload.kind() == WorkloadKind::Cron;
     if trace.outcome.ending == Ending::Deadlock && is_stranded && !is_scheduled {
         return end.max(trace.end);
     }

@@ -5,9 +5,10 @@ mod parts;
 mod progress;
 mod reads;
 
+use crate::link::Params;
 use crate::sim::{
     ClientId, Duration, Ended, EventKind, Policy, Proof, Property, Setup, Time, Token, Trace,
-    Workload, Write,
+    WorkloadKind, Write,
 };
 
 pub use parts::{
@@ -23,7 +24,9 @@ pub const NEVER: Time = Time::NEVER;
 /// A run, sorted by what it means.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Run {
-    /// What it is made from.
+    /// The settled parameters of its link.
+    pub params: Params,
+    /// What the model made of them.
     pub trace: Trace,
     /// The clients, from A on.
     pub clients: Vec<ClientAttempt>,
@@ -54,21 +57,19 @@ pub struct Run {
 }
 
 impl Run {
-    /// Runs a setup.
-    pub fn of(setup: Setup) -> Run {
-        Run::new(Trace::of(setup))
-    }
-
-    /// Sorts the events of a run.
-    pub fn new(trace: Trace) -> Run {
+    /// Runs what a link says, and sorts the events.
+    pub fn of(params: Params) -> Run {
+        let params = params.settled();
+        let trace = Trace::of(params.setup());
         let (mut clients, mut later) = (Vec::new(), Vec::new());
-        for id in trace.setup.clients() {
+        for id in trace.setup.client_ids() {
             let (first, others) = events::client(id, &trace);
             clients.push(first);
             later.extend(others);
         }
         let mut run = Run {
-            end: events::end(&trace),
+            end: events::end(&trace, params.scenario),
+            params,
             clients,
             later,
             turns: events::turns(&trace),
@@ -118,13 +119,13 @@ impl Run {
     }
 
     /// What the clients do with the lock.
-    pub fn workload(&self) -> Workload {
-        self.setup().params().workload
+    pub fn workload(&self) -> WorkloadKind {
+        self.setup().workload.kind()
     }
 
     /// Whether the clients do their work again and again.
     pub fn repeats(&self) -> bool {
-        self.workload() != Workload::Update
+        self.workload() != WorkloadKind::Update
     }
 
     /// What a client did.
@@ -152,7 +153,7 @@ impl Run {
     /// Whether a turn began with a renewal of client-go that took a lost lock again.
     pub(crate) fn is_retaken(&self, turn: &Turn) -> bool {
         let client = self.client_at(turn.client, turn.span.from);
-        self.setup().params().is_timed_by_waiters()
+        self.setup().profile().is_timed_by_waiters()
             && client.lost.is_some_and(|lost| lost < turn.span.from)
             && turn.span.from < client.done
     }
@@ -161,7 +162,7 @@ impl Run {
     pub(crate) fn has_keepalive_timeout(&self) -> bool {
         self.turns.iter().filter(|turn| turn.why == Some(Ended::Disconnected)).any(|turn| {
             let mut cuts = self.tries().filter(|it| it.id == turn.client).flat_map(|it| &it.cuts);
-            cuts.any(|cut| cut.span.from + self.setup().params().keepalive == turn.span.to)
+            cuts.any(|cut| cut.span.from + self.params.keepalive == turn.span.to)
         })
     }
 
@@ -178,7 +179,7 @@ impl Run {
 
     /// The token of a turn, if the storage checks tokens. Otherwise it would only distract.
     pub(crate) fn checked_token(&self, turn: &Turn) -> Option<Token> {
-        turn.token.filter(|_| self.setup().params().storage == Policy::Fencing)
+        turn.token.filter(|_| self.setup().check.policy() == Policy::Fencing)
     }
 
     /// On how many servers a client still has its key right after a moment.
@@ -210,14 +211,16 @@ impl Run {
         let decisive = [self.refused.first().map(|it| it.write), self.loss().map(|it| it.write)];
         let mut all = self.arrivals();
         all.retain(|it| {
-            self.workload() != Workload::Leader || it.is_slow || decisive.contains(&Some(it.write))
+            self.workload() != WorkloadKind::Leader
+                || it.is_slow
+                || decisive.contains(&Some(it.write))
         });
         all
     }
 
     /// Whether a write took much longer than messages do.
     pub(crate) fn is_slow(&self, write: &Write, arrived: Time) -> bool {
-        let params = self.setup().params();
+        let params = &self.params;
         let usual = (params.latency + params.jitter) * 3;
         arrived.since(write.sent) > usual.max(Duration::from_millis(300))
     }
@@ -289,11 +292,11 @@ impl Run {
                     };
                     let parts = union(parts_of(read).into_iter().chain([write.client]));
                     let lost = match self.workload() {
-                        Workload::Update => {
+                        WorkloadKind::Update => {
                             union(parts_of(unread).into_iter().filter(|part| !parts.contains(part)))
                         }
-                        Workload::Leader => union(unread.iter().map(|it| it.write.client)),
-                        Workload::Cron => Vec::new(),
+                        WorkloadKind::Leader => union(unread.iter().map(|it| it.write.client)),
+                        WorkloadKind::Cron => Vec::new(),
                     };
                     let late = proves(Property::LateWrite, index);
                     self.saved.push(Saved {

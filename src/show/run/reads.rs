@@ -23,7 +23,7 @@ pub struct Read {
 impl Run {
     /// The reads, in the order in which they were heard.
     pub(super) fn find_reads(&self) -> Vec<Read> {
-        let params = self.setup().params();
+        let params = &self.params;
         let shows_token = params.fence_reads && params.storage == Policy::Fencing;
         let read = |event: &Event| {
             let EventKind::Read { version, .. } = event.kind else { return None };

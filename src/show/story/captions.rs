@@ -6,12 +6,12 @@ use crate::show::phrases::{never_get_the_lock, number, seconds};
 use crate::show::run::{ClientAttempt, Run, Turn};
 use crate::show::words::{capital, server_name, service_name};
 use crate::sim::{
-    ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, ServerId, Time, Workload,
+    ClientId, Duration, Ended, Event, EventKind, GaveUp, Node, ServerId, Time, WorkloadKind,
 };
 
 /// The turning points of a run, in order, without their times.
 pub fn beats(run: &Run) -> Vec<Beat> {
-    let writer = CaptionWriter { run, service: service_name(run.setup().params().service) };
+    let writer = CaptionWriter { run, service: service_name(run.setup().service.kind()) };
     let mut beats: Vec<Beat> = match run.repeats() {
         true => writer.without_repeats(),
         false => run
@@ -29,9 +29,11 @@ pub fn beats(run: &Run) -> Vec<Beat> {
     }
     beats.sort_by_key(|beat| beat.at);
     let caption = match run.workload() {
-        Workload::Update => "Each client reads the file, adds a line, and saves it.",
-        Workload::Cron => "Every client has a timer for the job. Only one should send the e-mail.",
-        Workload::Leader => "One client leads and keeps writing. Another stands by.",
+        WorkloadKind::Update => "Each client reads the file, adds a line, and saves it.",
+        WorkloadKind::Cron => {
+            "Every client has a timer for the job. Only one should send the e-mail."
+        }
+        WorkloadKind::Leader => "One client leads and keeps writing. Another stands by.",
     }
     .into();
     beats.insert(0, great(BeatKind::Intro, Time::ZERO, caption));
@@ -252,7 +254,7 @@ impl CaptionWriter<'_> {
             format!("{id} wakes up, and thinks the lock is still its own.")
         } else if self.run.is_lease_over(id, at) {
             let who =
-                if self.run.setup().params().is_timed_by_waiters() { "a waiter" } else { service };
+                if self.run.setup().profile().is_timed_by_waiters() { "a waiter" } else { service };
             format!("{id} wakes up before {who} has noticed.")
         } else {
             format!("{id} wakes up in time.")

@@ -4,7 +4,7 @@ use super::captions::{CaptionWriter, INSTANT, great, usual};
 use super::{Beat, BeatKind, Message, Weight};
 use crate::show::phrases::{number, seconds};
 use crate::show::run::Turn;
-use crate::sim::{ClientId, Ended, Protocol, Time, Workload};
+use crate::sim::{ClientId, Ended, Protocol, Time, WorkloadKind};
 
 impl CaptionWriter<'_> {
     pub fn granted(&self, event: usize, id: ClientId, at: Time) -> Option<Beat> {
@@ -25,7 +25,7 @@ impl CaptionWriter<'_> {
         let got = client.got.filter(|_| client.turn == Some(place))?;
         let before = place.checked_sub(1).map(|before| &run.turns[before]);
         let carries = run.checked_token(turn).map(|token| token.to_string()).unwrap_or_default();
-        let latency = run.setup().params().latency;
+        let latency = run.setup().latency;
         let caption = match (client.period, run.workload()) {
             (Some(period), _)
                 if run.tries().any(|it| {
@@ -35,8 +35,8 @@ impl CaptionWriter<'_> {
                 format!("{id} finds the lock free, and begins job {period} too.")
             }
             (Some(period), _) => format!("{id} gets the lock, and begins job {period}."),
-            (None, Workload::Leader) => format!("{id} gets the lock, and leads."),
-            (None, Workload::Update | Workload::Cron) => self.grant(turn, before),
+            (None, WorkloadKind::Leader) => format!("{id} gets the lock, and leads."),
+            (None, WorkloadKind::Update | WorkloadKind::Cron) => self.grant(turn, before),
         };
         let beat = usual(BeatKind::Grant, at, caption);
         Some(Beat {
@@ -66,10 +66,10 @@ impl CaptionWriter<'_> {
         let Some(before) = before else {
             return match (part, run.checked_token(turn)) {
                 (Some(part), _) => format!("{id} gets the lock from {part}. That is enough."),
-                (None, None) if !run.setup().params().has_lease() => {
+                (None, None) if !run.setup().profile().has_lease() => {
                     format!("{id} gets the lock. It lasts as long as the connection.")
                 }
-                (None, _) if run.setup().params().lease.finite().is_none() => {
+                (None, _) if run.params.lease.finite().is_none() => {
                     format!("{id} gets the lock. It never expires.")
                 }
                 (None, None) => format!("{id} gets the lock. Its lease lasts {lease}."),
@@ -136,7 +136,7 @@ impl CaptionWriter<'_> {
                 ));
             }
             Ended::Expired
-                if run.setup().params().goes_by_client_clocks() && !run.is_lease_over(id, at) =>
+                if run.setup().profile().goes_by_client_clocks() && !run.is_lease_over(id, at) =>
             {
                 return Some(great(
                     BeatKind::End,
@@ -144,7 +144,7 @@ impl CaptionWriter<'_> {
                     format!("The clocks differ, so {id}’s lease looks over."),
                 ));
             }
-            Ended::Revoked if matches!(run.setup().params().profile().protocol, Protocol::Sessions(rules) if rules.holder_watches) =>
+            Ended::Revoked if matches!(run.setup().profile().protocol, Protocol::Sessions(rules) if rules.holder_watches) =>
             {
                 return Some(great(
                     BeatKind::Fault,
@@ -184,7 +184,7 @@ impl CaptionWriter<'_> {
             && client.answered.is_none_or(|answered| answered > at + INSTANT * 100);
         let caption = if client.crashed.is_some_and(|crashed| crashed < at) {
             "The lease runs out.".into()
-        } else if gave_up && run.setup().params().is_timed_by_waiters() {
+        } else if gave_up && run.setup().profile().is_timed_by_waiters() {
             "The waiter has seen no renewal for a whole lease.".into()
         } else if gave_up {
             format!("{service} ends the lease.")

@@ -43,7 +43,7 @@ impl CaptionWriter<'_> {
             {
                 format!("{id}’s data arrives, after its release.")
             }
-            None if saved.late && !self.run.setup().params().has_lease() => {
+            None if saved.late && !self.run.setup().profile().has_lease() => {
                 format!("{id}’s data arrives without the lock.")
             }
             None if saved.late => format!("{id} saves its data, after its lease."),
@@ -81,7 +81,7 @@ impl CaptionWriter<'_> {
                 Some(last) if run.has_lock(id, refused.at) => format!(
                     "{id} has the lock. But {last}’s data came first, so the storage refuses."
                 ),
-                Some(last) if !run.setup().params().has_lease() => {
+                Some(last) if !run.setup().profile().has_lease() => {
                     format!("{last}’s data came first, so the storage refuses {id}’s.")
                 }
                 Some(last) => format!(

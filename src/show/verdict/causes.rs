@@ -1,25 +1,25 @@
 //! The causes of a diagnosis in words.
 
 use crate::diagnosis::{Cause, without};
-use crate::link::{Key, schema};
+use crate::link::{JobOfA, Key, Renewal, schema};
 use crate::show::phrases::{number, seconds, times};
 use crate::show::run::Run;
 use crate::show::words::{Tense, fault_clause, list, message_name, service_name};
-use crate::sim::{Ended, EventKind, Fault, FaultKind, JobOfA, RenewMode, Renewal, Target, Trace};
+use crate::sim::{Ended, EventKind, Fault, FaultKind, RenewMode, Target, Trace};
 
 /// Some causes as one clause in the past tense.
 pub fn clauses(run: &Run, causes: &[Cause]) -> String {
     let clause = |cause: &Cause| match cause {
         Cause::Fault(it) => fault(run, it),
         Cause::Setting(key) => {
-            setting(run, key).unwrap_or_else(|| format!("the run had {}", cause.print(run.setup())))
+            setting(run, key).unwrap_or_else(|| format!("the run had {}", cause.print(&run.params)))
         }
     };
     // Such a fault strikes only once the other causes are gone.
     let is_masked = |cause: &&Cause| {
         cause.is_fault()
             && causes.len() > 1
-            && Trace::of(without(run.setup(), &[**cause])).events == run.trace.events
+            && Trace::of(without(&run.params, &[**cause]).setup()).events == run.trace.events
     };
     let (masked, struck): (Vec<&Cause>, Vec<&Cause>) = causes.iter().rev().partition(is_masked);
     let list = |causes: &[&Cause], say: &dyn Fn(&Cause) -> String| {
@@ -34,7 +34,7 @@ pub fn clauses(run: &Run, causes: &[Cause]) -> String {
         return list(&[masked, struck].concat(), &clause);
     }
     let kind_and_place =
-        |it: &Cause| it.print(run.setup()).split(':').take(2).collect::<Vec<_>>().join(":");
+        |it: &Cause| it.print(&run.params).split(':').take(2).collect::<Vec<_>>().join(":");
     format!(
         "{} (or else the fault {} would have done it)",
         list(&struck, &clause),
@@ -50,7 +50,7 @@ fn fault(run: &Run, fault: &Fault) -> String {
         (FaultKind::Revoke, Target::Client(client))
             if !ended(Ended::Revoked).any(|it| it.client == client) =>
         {
-            format!("{client} was thrown out by {}", service_name(setup.params().service))
+            format!("{client} was thrown out by {}", service_name(setup.service.kind()))
         }
         (FaultKind::Failover, _) if let Some(turn) = ended(Ended::Forgotten).next() => {
             format!("{clause} and forgot {}’s lock", turn.client)
@@ -74,7 +74,7 @@ fn fault(run: &Run, fault: &Fault) -> String {
 
 /// `None` if the key has no words of its own, or if the events do not bear them out.
 fn setting(run: &Run, key: &Key) -> Option<String> {
-    let params = run.setup().as_custom();
+    let params = run.params.as_custom();
     Some(match key.name {
         "job" if params.job == JobOfA::Checks => "A checked its lease".into(),
         "job" => format!("A’s work took {}", seconds(params.pause)),
@@ -117,7 +117,7 @@ pub fn careless_renewal(run: &Run) -> Option<String> {
             let attempt = run.client_at(client, event.at);
             let is_revived =
                 attempt.lost.is_some_and(|lost| lost < event.at) && event.at < attempt.done;
-            let params = run.setup().params();
+            let params = &run.params;
             (is_revived && params.extend == RenewMode::Naive && (schema::EXTEND.matters)(params))
                 .then(|| format!("{client} set its expired key again"))
         }

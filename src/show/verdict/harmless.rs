@@ -25,7 +25,7 @@ pub fn protected(run: &Run) -> (String, String) {
     let late = run
         .first_late_save()
         .map(|it| format!("{} wrote late, but on the newest data. ", it.write.client));
-    let check = policy_name(run.setup().params().storage);
+    let check = policy_name(run.setup().check.policy());
     (
         NOTHING_LOST.into(),
         format!("{}The check of {check} protects the data.", late.unwrap_or_default()),
@@ -61,7 +61,7 @@ fn refusal(run: &Run, refused: &Refused) -> String {
         (Refusal::Token { highest }, Some(token)) if refused.late => {
             let then = starts_over(run, client);
             let reader = run.turns.iter().find(|turn| turn.token == Some(highest));
-            return match reader.filter(|_| run.setup().params().fence_reads) {
+            return match reader.filter(|_| run.setup().check.fences_reads()) {
                 Some(turn) => format!(
                     "{} showed {highest} when it read. So {token} came too late, and {client} {then}.",
                     turn.client
@@ -110,7 +110,7 @@ pub fn safe(run: &Run) -> (String, String) {
             );
         }
         GaveUp::InDoubt => {
-            format!("was disconnected from {}", service_name(run.setup().params().service))
+            format!("was disconnected from {}", service_name(run.setup().service.kind()))
         }
         GaveUp::SessionEnded => "lost its place in the queue".into(),
         GaveUp::LeaseOver | GaveUp::Obeyed if run.is_lease_over(client, at) => {
@@ -162,7 +162,7 @@ fn crash(run: &Run, dead: &ClientAttempt) -> String {
 
 fn went_well(run: &Run) -> String {
     let a = run.client(ClientId::A);
-    let all: Vec<ClientId> = run.setup().clients().collect();
+    let all: Vec<ClientId> = run.setup().client_ids().collect();
     let saved = match all.len() {
         _ if !all.iter().all(|client| has_saved(run, *client)) => String::new(),
         2 => "Both are saved. ".into(),
@@ -170,10 +170,10 @@ fn went_well(run: &Run) -> String {
     };
     let got = a.got.unwrap_or_default();
     let is_held = |from| (got..a.done).contains(&from);
-    let service = service_name(run.setup().params().service);
+    let service = service_name(run.setup().service.kind());
     let is_slow = run.arrivals().iter().any(|arrival| arrival.is_slow);
     let slow = is_slow.then_some("The slow write came while its sender still had the lock.");
-    let why = if run.setup().params().is_pooled() {
+    let why = if run.setup().profile().is_pooled() {
         "That was luck: the pool chooses the connections. Try another seed.".into()
     } else if run.turns.iter().any(|turn| turn.why.is_some_and(|why| why != Ended::Released)) {
         "A lock ended without a release, but no write came late.".into()

@@ -9,7 +9,7 @@ use super::run::Run;
 use super::words::{capital, clients, property_clause, service_name};
 use crate::diagnosis::{Cause, Diagnosis, Finding, diagnose};
 use crate::link::schema;
-use crate::sim::{ClientId, Ending, OutcomeClass, Policy, Property, Time, Workload};
+use crate::sim::{ClientId, Ending, OutcomeClass, Policy, Property, Time, WorkloadKind};
 use causes::{careless_renewal, clauses, is_worth_naming, takes_time};
 
 /// The end of a run in a few sentences.
@@ -27,7 +27,7 @@ pub struct Verdict {
 
 /// Diagnoses a run, and puts that into words.
 pub fn verdict(run: &Run) -> Verdict {
-    let diagnosis = diagnose(&run.trace);
+    let diagnosis = diagnose(&run.params, &run.trace);
     let Diagnosis { class, findings } = &diagnosis;
     let main = match class {
         OutcomeClass::Corrupted | OutcomeClass::Duplicated | OutcomeClass::AtRisk => {
@@ -42,8 +42,8 @@ pub fn verdict(run: &Run) -> Verdict {
         None if *class == OutcomeClass::Incomplete => {
             ("The end is not known.".into(), "Nothing is lost so far.".into())
         }
-        None if run.workload() == Workload::Cron => progress::jobs_done(run),
-        None if run.workload() == Workload::Leader => progress::led(run),
+        None if run.workload() == WorkloadKind::Cron => progress::jobs_done(run),
+        None if run.workload() == WorkloadKind::Leader => progress::led(run),
         None if *class == OutcomeClass::Protected || !run.refused.is_empty() => {
             harmless::protected(run)
         }
@@ -61,7 +61,7 @@ pub fn verdict(run: &Run) -> Verdict {
         if main.is_none_or(|main| main.causes != other.causes) {
             let what = self::title(run, other);
             reason += &format!(" {}: {}.", what.trim_end_matches('.'), clauses(run, &other.causes));
-            if run.setup().params().is_pooled()
+            if run.setup().profile().is_pooled()
                 && run.trace.outcome.missed > 0
                 && Some(other) == findings.last()
             {
@@ -75,7 +75,7 @@ pub fn verdict(run: &Run) -> Verdict {
         reason +=
             &format!(" The run is cut short after {}.", seconds(run.trace.end.since(Time::ZERO)));
     }
-    let causes = diagnosis.causes().iter().map(|cause| cause.print(run.setup())).collect();
+    let causes = diagnosis.causes().iter().map(|cause| cause.print(&run.params)).collect();
     Verdict { title, reason, causes, is_bad: class.is_harmful() }
 }
 
@@ -99,7 +99,7 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
             format!("The lock passed on early, but {dead} had crashed.")
         }
         Property::LeaseOverlap => format!("{who} had the lock at once."),
-        Property::LateWrite if run.workload() == Workload::Cron => {
+        Property::LateWrite if run.workload() == WorkloadKind::Cron => {
             format!("{who} sent an e-mail without the lock.")
         }
         Property::LateWrite if run.trace.outcome.lease_overlap.is_zero() => {
@@ -115,7 +115,7 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
         }
         Property::MissedJob => format!(
             "The job did not run for {}.",
-            seconds(run.setup().params().every * run.longest_miss().len() as u64)
+            seconds(run.params.every * run.longest_miss().len() as u64)
         ),
         Property::Stepdown
             if run
@@ -128,8 +128,12 @@ fn title(run: &Run, Finding { harm, victims, .. }: &Finding) -> String {
             "{who} gave up, though {} healthy.",
             if victims.len() > 1 { "they were" } else { "it was" }
         ),
-        Property::Stuck if run.workload() == Workload::Cron => "The job never runs again.".into(),
-        Property::Stuck if run.workload() == Workload::Leader => "No leader works any more.".into(),
+        Property::Stuck if run.workload() == WorkloadKind::Cron => {
+            "The job never runs again.".into()
+        }
+        Property::Stuck if run.workload() == WorkloadKind::Leader => {
+            "No leader works any more.".into()
+        }
         Property::Stuck if victims.is_empty() => "Nothing is saved.".into(),
         Property::Stuck => never_get_the_lock(run, victims),
         other => capital(property_clause(*other)) + ".",
@@ -156,7 +160,7 @@ fn data_of(clients: &[ClientId]) -> String {
 fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String {
     let mut why = clauses(run, causes);
     // etcd keeps its small letter.
-    if !why.starts_with(service_name(run.setup().params().service)) {
+    if !why.starts_with(service_name(run.setup().service.kind())) {
         why = capital(&why);
     }
     let has_lapsed = run.tries().any(|client| client.lease_over.is_some());
@@ -180,7 +184,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
         Property::Duplicate => format!("{why}.{}", progress::duplicate(run).unwrap_or_default()),
         Property::MissedJob => format!("{why}.{}", progress::missed(run)),
 
-        Property::LateWrite if run.workload() == Workload::Cron => {
+        Property::LateWrite if run.workload() == WorkloadKind::Cron => {
             format!("{why}. Nobody else sent it this time.")
         }
         Property::LateWrite => {
@@ -191,7 +195,7 @@ fn reason(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> String 
                 .any(|span| late.is_some_and(|it| span.contains(it.at)))
             {
                 true => {
-                    format!("{} had let nobody else in", service_name(run.setup().params().service))
+                    format!("{} had let nobody else in", service_name(run.setup().service.kind()))
                 }
                 false => "on the newest data".into(),
             };
@@ -210,7 +214,7 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
     let Some(loss) = run.loss() else {
         return why + ".";
     };
-    let (writer, params) = (loss.write.client, run.setup().params());
+    let (writer, params) = (loss.write.client, &run.params);
     let replaced = run.saved.iter().rfind(|saved| saved.event < loss.event).unwrap_or(loss).write;
     if let (Policy::Fencing, Some(old), Some(new)) =
         (params.storage, replaced.token, loss.write.token)
@@ -235,7 +239,7 @@ fn loss(run: &Run, causes: &[Cause], why: String) -> String {
             number(all)
         ),
         None => {
-            let majority = number(run.setup().majority().into());
+            let majority = number(run.setup().profile().majority().into());
             format!(
                 " Redlock is {} Redis servers; {majority} are enough for the lock.",
                 number(all)

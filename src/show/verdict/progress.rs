@@ -19,7 +19,7 @@ pub fn duplicate(run: &Run) -> Option<String> {
     let how = match turn.why? {
         Ended::Released => format!("{id} released the lock after {}", about(turn.span.length())),
         Ended::Expired
-            if run.setup().params().goes_by_client_clocks()
+            if run.setup().profile().goes_by_client_clocks()
                 && !run.is_lease_over(id, turn.span.to) =>
         {
             format!("{id}’s lock only looked expired")
@@ -36,17 +36,14 @@ pub fn duplicate(run: &Run) -> Option<String> {
             format!("{id}’s lock ended after {}", about(turn.span.length()))
         }
     };
-    let tokens = if run.setup().params().storage == Policy::Fencing {
-        " Both tokens were valid."
-    } else {
-        ""
-    };
+    let tokens =
+        if run.setup().check.policy() == Policy::Fencing { " Both tokens were valid." } else { "" };
     Some(format!(" {how}, and {} found it free.{tokens}", second.id))
 }
 
 /// That a leader of client-go worked on after a freeze, though another one had the lock.
 pub fn overtime(run: &Run) -> Option<String> {
-    let is_elected = run.setup().params().is_timed_by_waiters() && run.repeats();
+    let is_elected = run.setup().profile().is_timed_by_waiters() && run.repeats();
     run.tries().filter(|_| is_elected).find_map(|it| {
         let (lost, learned) = (it.lost?, it.learned?);
         let woke = it.freezes.last().filter(|freeze| freeze.contains(lost))?.to;
@@ -88,7 +85,7 @@ fn blocker(run: &Run) -> Option<&Turn> {
 
 /// The length of that lock, if it outlasts the periods of the run. Their count is then too low.
 pub fn skipped_for(run: &Run) -> Option<Duration> {
-    let next_due = run.jobs.last()?.due + run.setup().params().every;
+    let next_due = run.jobs.last()?.due + run.params.every;
     blocker(run).filter(|turn| turn.span.contains(next_due)).map(|turn| turn.span.length())
 }
 
@@ -110,10 +107,10 @@ pub fn missed(run: &Run) -> String {
 /// Why the lock never becomes free, if it does not.
 pub fn stranded(run: &Run) -> Option<String> {
     let id = run.turns.last().filter(|turn| turn.span.to == NEVER)?.client;
-    if run.setup().params().is_pooled() {
+    if run.setup().profile().is_pooled() {
         return Some(" The lock stays until the pool closes its connection.".into());
     }
-    if !run.setup().params().expires() {
+    if !run.setup().profile().expires() {
         return Some(format!(" {id}’s lock never expires."));
     }
     let holder = run.client_at(id, NEVER);
@@ -152,7 +149,7 @@ pub fn led(run: &Run) -> (String, String) {
         _ if !run.idle.is_empty() => format!("{} stood still, and then went on.", first.id),
         Some(outage) => format!(
             "{} was down for {}, and {} went on{}.",
-            service_name(run.setup().params().service),
+            service_name(run.setup().service.kind()),
             seconds(outage.span.length()),
             first.id,
             if first.lease_over.is_some() { ", even after its own lease was over" } else { "" }

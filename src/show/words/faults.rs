@@ -2,9 +2,7 @@
 
 use super::names::{exact, grouped, server_name, service_name};
 use crate::show::phrases::seconds;
-use crate::sim::{
-    ClientId, ClockSetting, Extent, Fault, FaultKind, Route, ServerId, Setup, Target, Topic,
-};
+use crate::sim::{ClientId, Extent, Fault, FaultKind, Route, ServerId, Setup, Target, Topic};
 
 /// What a kind of fault is called.
 pub struct FaultNames {
@@ -52,8 +50,8 @@ pub enum Tense {
 pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
     let is_past = tense == Tense::Past;
     let verb = |present, past| if is_past { past } else { present };
-    let (is, params) = (verb("is", "was"), setup.params());
-    let service = service_name(params.service);
+    let is = verb("is", "was");
+    let service = service_name(setup.service.kind());
     let amount =
         fault.extent.amount().map(if is_past { seconds } else { exact }).unwrap_or_default();
     let lasting = match fault.extent {
@@ -83,12 +81,10 @@ pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
         FaultKind::Jump if is_of_client => format!("{who}’s clock is set ahead by {amount}"),
         FaultKind::Back => format!("{who}’s clock is set back by {amount}"),
         FaultKind::Jump if !is_past => format!("the clock of {who} jumps ahead by {amount}"),
-        FaultKind::Jump if params.clock == ClockSetting::Slew => {
-            format!("the clock of {who} ran {} ppm too fast", grouped(params.slew.get().into()))
+        FaultKind::Jump if let Some(rate) = setup.slew => {
+            format!("the clock of {who} ran {} ppm too fast", grouped(rate.get().into()))
         }
-        FaultKind::Jump if params.profile().has_transactions => {
-            "the database’s clock jumped".into()
-        }
+        FaultKind::Jump if setup.profile().has_transactions => "the database’s clock jumped".into(),
         FaultKind::Jump => format!("the clock of {who} jumped"),
         FaultKind::Restart if fault.extent == Extent::Forever => {
             format!("{who} {} down{lasting}", verb("goes", "went"))

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::mem::discriminant;
 
-use crate::sim::{ClientId, Event, EventKind, Judge, Observer as _, Trace, Workload};
+use crate::sim::{ClientId, Event, EventKind, Judge, Observer as _, Trace, WorkloadKind};
 
 /// How many of the periods told last a new one is compared with. Long work makes them alternate.
 const RECENT: usize = 3;
@@ -19,11 +19,11 @@ impl Folds {
     pub fn of(trace: &Trace) -> Folds {
         let mut folds =
             Folds { is_repeat: vec![false; trace.events.len()], notes: BTreeMap::new() };
-        match trace.setup.params().workload {
-            Workload::Update => {}
-            Workload::Cron => folds.fold_periods(&trace.events),
-            Workload::Leader => {
-                trace.setup.clients().for_each(|id| folds.fold_updates(&trace.events, id))
+        match trace.setup.workload.kind() {
+            WorkloadKind::Update => {}
+            WorkloadKind::Cron => folds.fold_periods(&trace.events),
+            WorkloadKind::Leader => {
+                trace.setup.client_ids().for_each(|id| folds.fold_updates(&trace.events, id))
             }
         }
         folds

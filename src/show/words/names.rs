@@ -1,9 +1,10 @@
 //! The names of services, scenarios and everything else.
 
 use super::services::service_words;
+use crate::link::{Params, Renewal, Scenario};
 use crate::sim::{
-    ClientId, Duration, Node, OutcomeClass, Params, Policy, Ppm, Renewal, Scenario, ServerId,
-    ServiceKind, Setup, Time, Workload,
+    ClientId, Duration, Node, OutcomeClass, Policy, Ppm, ServerId, ServiceKind, Setup, Time,
+    WorkloadKind,
 };
 
 /// A whole number with a comma between its thousands.
@@ -117,14 +118,14 @@ pub fn stored_name(stored: Option<ClientId>) -> String {
 pub fn actor_name(actor: Node, setup: &Setup) -> String {
     match actor {
         Node::Client(client) => client.to_string(),
-        Node::Storage => receiver_name(setup.params()).into(),
+        Node::Storage => receiver_name(setup.workload.kind()).into(),
         Node::Server(server) => server_name(server, setup),
     }
 }
 
 /// The name of a lock server: that of the service, where there is only one.
 pub fn server_name(server: ServerId, setup: &Setup) -> String {
-    let words = service_words(setup.params().service);
+    let words = service_words(setup.service.kind());
     match setup.servers() {
         1 => words.name.into(),
         _ => format!("{} {}", words.server, server.number()),
@@ -201,19 +202,19 @@ pub fn instant(at: Time) -> String {
 }
 
 /// What clients do with the lock, as a heading.
-pub fn workload_name(workload: Workload) -> &'static str {
+pub fn workload_name(workload: WorkloadKind) -> &'static str {
     match workload {
-        Workload::Update => "One update",
-        Workload::Cron => "A scheduled job",
-        Workload::Leader => "A leader",
+        WorkloadKind::Update => "One update",
+        WorkloadKind::Cron => "A scheduled job",
+        WorkloadKind::Leader => "A leader",
     }
 }
 
 /// What gets the result of the work.
-pub fn receiver_name(params: &Params) -> &'static str {
-    match params.workload {
-        Workload::Update | Workload::Leader => "storage",
-        Workload::Cron => "receiver",
+pub fn receiver_name(workload: WorkloadKind) -> &'static str {
+    match workload {
+        WorkloadKind::Update | WorkloadKind::Leader => "storage",
+        WorkloadKind::Cron => "receiver",
     }
 }
 

@@ -1,12 +1,12 @@
 //! The settings of a run in words: what the page's controls are called, and what can be chosen in
 //! them. All other texts use the same names.
 
-use crate::link::{Key, Query, Value, faults};
-use crate::show::words::{exact, instant, policy_name, scenario_name, service_name, workload_name};
-use crate::sim::{
-    ClockSetting, JobOfA, Policy, Pool, ReleaseMode, RenewMode, Renewal, Restart, Scenario,
-    SequencerCheck, ServiceKind, Shutdown, TokenSource, Unlock, Workload,
+use crate::link::{
+    ClockSetting, JobOfA, Key, Pool, Query, Renewal, Restart, Scenario, SequencerCheck, Shutdown,
+    TokenSource, Value, faults,
 };
+use crate::show::words::{exact, instant, policy_name, scenario_name, service_name, workload_name};
+use crate::sim::{Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind};
 
 /// What a key is called; nothing, if it says only how a run is shown.
 pub fn name(key: &str) -> Option<&'static str> {
@@ -71,7 +71,7 @@ pub fn value(key: &Key, query: &Query) -> String {
         }
         (_, Value::Starts(starts)) => {
             let asks = |client| format!("{client} at {}", instant(starts.of(client)));
-            query.setup().clients().map(asks).collect::<Vec<String>>().join(", ")
+            query.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
         }
         (name, Value::Word(word)) => choice(name, word).into(),
         (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Ask(_)) => printed,
@@ -94,7 +94,7 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             Renewal::Off => "No",
             Renewal::Work => "Until it sends its write",
         },
-        "workload" => workload_name(Workload::from_word(word)?),
+        "workload" => workload_name(WorkloadKind::from_word(word)?),
         "unlock" => match Unlock::from_word(word)? {
             Unlock::Confirmed => "After the commit",
             Unlock::Early => "Before the commit",

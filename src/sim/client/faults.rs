@@ -1,8 +1,7 @@
 //! What faults do to a client.
 
-use super::{Client, Input, LockClient, Phase};
-use crate::sim::choice::ClockSetting;
-use crate::sim::clock::ClientClock;
+use super::{Client, Input, Phase};
+use crate::sim::clock::{ClientClock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
 use crate::sim::fault::Direction;
@@ -55,8 +54,8 @@ impl Client {
     fn exit(&mut self, context: &mut Context) {
         let was_releasing = matches!(self.phase, Phase::Releasing | Phase::Idle);
         self.phase = Phase::Dead;
-        if let LockClient::Connection(lock) = &mut self.protocol {
-            lock.close(context);
+        self.protocol.exit(context);
+        if self.protocol.ends_with_process() {
             // No lease outlives the process.
             if let Some(hold) = &mut self.hold {
                 hold.until = context.now;
@@ -69,11 +68,13 @@ impl Client {
 
     /// The kernel of a dead process goes on closing its connection.
     pub(super) fn after_exit(&mut self, input: Input, context: &mut Context) {
-        if let LockClient::Connection(lock) = &mut self.protocol {
+        if self.protocol.ends_with_process() {
             match input {
-                Input::Timer(timer) => lock.on_timer(timer, context),
-                Input::Message { message, .. } => lock.on_message(message, context),
-                Input::HangOver | Input::Stop => None,
+                Input::Timer(timer) => self.protocol.on_timer(timer, context),
+                Input::Message { from: Node::Server(server), message } => {
+                    self.protocol.on_message(server, message, &self.clock, context)
+                }
+                Input::Message { .. } | Input::HangOver | Input::Stop => None,
             };
         }
     }
@@ -84,14 +85,14 @@ impl Client {
         &mut self,
         to: Direction,
         by: Duration,
+        rate: Option<Ppm>,
+        own: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
         if self.is_over() {
             return None;
         }
-        let params = context.setup.params();
-        let rate = (params.clock == ClockSetting::Slew).then_some(params.slew);
-        let notices = rate.is_some() || params.profile().client_clock == LeaseClock::Wall;
+        let notices = rate.is_some() || own == LeaseClock::Wall;
         context.emit(Node::Client(self.id), EventKind::ClockSet { to, by, rate });
         if notices {
             self.clock.set(context.now, to, by, rate);
@@ -136,7 +137,7 @@ impl Client {
         if std::mem::replace(&mut self.is_stopping, true) {
             return;
         }
-        let releases = context.setup.params().releases_at_shutdown();
+        let releases = self.protocol.options().releases_when_cancelled;
         context.emit(Node::Client(self.id), EventKind::Stopped { releases });
         match self.phase {
             _ if !releases => self.exit(context),

@@ -1,12 +1,13 @@
 //! What a client makes of the news about its lock.
 
-use super::protocol::LockEvent;
 use super::{Client, Hold, Phase};
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, GaveUp, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::fault::Anchor;
 use crate::sim::node::Node;
+use crate::sim::protocol::LockEvent;
+use crate::sim::setup::Vigilance;
 use crate::sim::time::Time;
 
 impl Client {
@@ -43,7 +44,7 @@ impl Client {
                     self.schedule_clock_check(context);
                 }
             }
-            Some(LockEvent::Refused { answered, .. }) if !self.job.waits => {
+            Some(LockEvent::Refused { answered, .. }) if !self.protocol.options().waits => {
                 self.skip(if answered == 0 { Skip::Unanswered } else { Skip::Refused }, context);
                 self.phase = Phase::Idle;
             }
@@ -57,7 +58,7 @@ impl Client {
             }
             Some(LockEvent::InDoubt) => {
                 context.emit(me, EventKind::InDoubt);
-                if self.job.abort_on_lease_loss && self.is_working() {
+                if self.setup.vigilance == Vigilance::Clock && self.is_working() {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
@@ -67,7 +68,7 @@ impl Client {
                     context.emit(
                         me,
                         EventKind::LearnedLoss {
-                            heeded: self.job.heeds_library
+                            heeded: self.setup.vigilance >= Vigilance::Library
                                 && !matches!(self.phase, Phase::Hung { .. }),
                             assumed,
                         },
@@ -75,7 +76,7 @@ impl Client {
                 }
                 self.stop_if_lease_over(context);
             }
-            Some(LockEvent::SessionEnded) if self.restarts_left > 0 || self.job.leads => {
+            Some(LockEvent::SessionEnded) if self.task.queues_again() => {
                 self.give_up(GaveUp::SessionEnded, context);
             }
             Some(LockEvent::SessionEnded) => {
@@ -108,8 +109,8 @@ impl Client {
 
     /// Stops working if the client is to obey and knows that it may not rely on the lock.
     pub(super) fn stop_if_lease_over(&mut self, context: &mut Context) {
-        if self.job.heeds_library && self.is_working() {
-            let is_over = match self.job.abort_on_lease_loss {
+        if self.setup.vigilance >= Vigilance::Library && self.is_working() {
+            let is_over = match self.setup.vigilance == Vigilance::Clock {
                 true => self.considers_lease_over(context.now),
                 false => self.hold.is_some_and(|hold| hold.lost),
             };
@@ -125,8 +126,10 @@ impl Client {
     /// the end of the promise is enough.
     pub(super) fn schedule_clock_check(&mut self, context: &mut Context) {
         let (clock, now) = (self.clock, context.now);
-        if let Some(hold) =
-            self.hold.as_mut().filter(|_| self.job.abort_on_lease_loss && clock.was_set())
+        if let Some(hold) = self
+            .hold
+            .as_mut()
+            .filter(|_| self.setup.vigilance == Vigilance::Clock && clock.was_set())
         {
             let at = clock.when(hold.end, now);
             hold.look_at = Some(at);
@@ -137,6 +140,6 @@ impl Client {
     /// Whether bad news can still stop it. A leader has more to write after a write.
     fn is_working(&self) -> bool {
         matches!(self.phase, Phase::Reading | Phase::Working { .. })
-            || self.job.leads && self.phase == Phase::Writing
+            || self.workload.kind().keeps_lock() && self.phase == Phase::Writing
     }
 }

@@ -1,13 +1,8 @@
-//! A client. Its `protocol` holds the lock, and its `workload` uses it.
+//! A client. Its protocol holds the lock, and its workload says what to do with it.
 
-mod connection;
 mod faults;
-mod keys;
 mod lease;
-mod protocol;
-mod record;
-mod sessions;
-mod workload;
+mod work;
 
 use super::clock::{ClientClock, LeaseEnd};
 use super::context::Context;
@@ -16,29 +11,10 @@ use super::event_queue::Timer;
 use super::fault::Anchor;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
-use super::scenario::Job;
-use super::setup::Setup;
+use super::protocol::LockClient;
+use super::setup::{ClientSetup, Renewing, Setup};
 use super::time::{Duration, Time};
-use protocol::{LockClient, LockEvent};
-
-/// How long a client waits for an answer that it cannot do without, before it repeats the question.
-const ANSWER_TIMEOUT: Duration = Duration::from_millis(500);
-
-/// How long a client waits for an answer: `usual`, but longer on a slow network, on which an answer
-/// takes twice the latency and twice the jitter.
-fn answer_timeout(usual: Duration, setup: &Setup) -> Duration {
-    usual.max((setup.params().latency + setup.params().jitter) * 5 / 2)
-}
-
-impl Setup {
-    /// How long a client waits for the answer to a renewal before it repeats it.
-    pub(crate) fn renewal_timeout(&self) -> Duration {
-        answer_timeout(ANSWER_TIMEOUT, self)
-    }
-}
-
-/// How often a client begins again at the most.
-const MAX_RESTARTS: u8 = 2;
+use super::workload::{Occupation, Task, Workload};
 
 /// Something that a client has to react to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -83,17 +59,6 @@ enum Phase {
     Dead,
 }
 
-/// The phases of a client, as far as the end of the run depends on them.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Occupation {
-    Idle,
-    Waiting,
-    Working,
-    Hung,
-    Releasing,
-    Over,
-}
-
 /// What a client knows of the lock it got.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Hold {
@@ -115,7 +80,9 @@ struct Hold {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     id: ClientId,
-    job: Job,
+    setup: ClientSetup,
+    workload: Workload,
+    task: Task,
     protocol: LockClient,
     phase: Phase,
     hold: Option<Hold>,
@@ -126,52 +93,49 @@ pub struct Client {
     pauses: u32,
     /// What came in while it was paused.
     deferred: Vec<Input>,
-    /// How often it can begin again.
-    restarts_left: u8,
-    /// Whether something went wrong, so that it has to begin again.
-    has_failed: bool,
+
     /// How many hangs it is in at the same time.
     hangs: u8,
     /// Whether it was told to shut down.
     is_stopping: bool,
-    /// The period of its present attempt at a scheduled job.
-    period: Option<Period>,
+
     /// How often it has decided to write.
     writes: u32,
-    /// How many writes of a leader were accepted in a row since the last fault.
-    streak: u8,
 }
 
 impl Client {
     /// A client that is about to ask for the lock when its time has come.
-    pub fn new(id: ClientId, context: &mut Context) -> Client {
-        let job = context.setup.job(id);
-        if job.waits {
-            context.set_timer(id, context.setup.params().start_of(id), Timer::Ask);
+    pub fn new(id: ClientId, setup: &Setup, context: &mut Context) -> Client {
+        let (profile, options) = (setup.profile(), setup.lock_options(id));
+        if options.waits {
+            context.set_timer(id, setup.clients[id].start, Timer::Ask);
         }
         Client {
             id,
-            job,
-            protocol: LockClient::new(id, job, context.setup),
-            phase: if job.waits { Phase::Waiting } else { Phase::Idle },
+            setup: setup.clients[id],
+            workload: setup.workload,
+            task: Task::new(setup.workload),
+            protocol: LockClient::new(id, profile.protocol, profile.servers, options),
+            phase: if options.waits { Phase::Waiting } else { Phase::Idle },
             hold: None,
             clock: ClientClock::default(),
             base: Version::default(),
             pauses: 0,
             deferred: Vec::new(),
-            restarts_left: if context.setup.params().retry_job { MAX_RESTARTS } else { 0 },
-            has_failed: false,
             hangs: 0,
             is_stopping: false,
-            period: None,
             writes: 0,
-            streak: 0,
         }
     }
 
     /// Whether the client is done or dead.
     pub fn is_over(&self) -> bool {
         matches!(self.phase, Phase::Done | Phase::Dead)
+    }
+
+    /// Whether its work stands still.
+    pub fn is_hung(&self) -> bool {
+        matches!(self.phase, Phase::Hung { .. })
     }
 
     /// If the client has decided to write and has not done so: which write that is, from 1.
@@ -199,33 +163,28 @@ impl Client {
 
     /// Whether its library still has a valid lease, and renews it.
     pub fn keeps_renewing(&self, now: Time) -> bool {
-        self.job.renew && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
+        self.setup.renewing != Renewing::Never
+            && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
     }
 
     /// Whether it waits for a lock without a queue, and so asks again and again.
     pub fn polls(&self) -> bool {
-        self.phase == Phase::Waiting
-            && self.pauses == 0
-            && matches!(self.protocol, LockClient::Keys(_))
+        self.phase == Phase::Waiting && self.pauses == 0 && self.protocol.polls()
     }
 
     /// Whether a request for a key is neither answered nor given up, or a connection is still open.
     pub fn awaits_answer(&self) -> bool {
-        match &self.protocol {
-            LockClient::Keys(lock) => lock.awaits_answer(),
-            LockClient::Connection(lock) => lock.is_open(),
-            LockClient::Sessions(_) | LockClient::Record(_) => false,
-        }
+        self.protocol.awaits_answer()
     }
 
     /// The last period for which it asked for the lock.
     pub fn period(&self) -> Option<Period> {
-        self.period
+        self.task.period()
     }
 
     /// A fault has begun or ended, so a leader has to show again that it is at work.
-    pub fn reset_streak(&mut self) {
-        self.streak = 0;
+    pub fn note_fault(&mut self) {
+        self.task.note_fault();
     }
 
     /// Whether the client is awake and works.
@@ -324,7 +283,7 @@ impl Client {
             {
                 self.base = version;
                 context.emit(Node::Client(self.id), EventKind::Read { value, version });
-                self.work(self.job.work, context);
+                self.work(self.setup.work, context);
                 context.reach(self.id, Anchor::Work);
             }
             Input::Message { message: Message::WriteAnswer { accepted }, .. } => {

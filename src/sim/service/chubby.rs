@@ -23,54 +23,59 @@
 //! here it is the one that has waited longest. Nor does it speak of clocks that are set, only of
 //! the rates of clocks: here a jump changes nothing.
 
-use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-    SessionRules, Since,
-};
-use crate::sim::choice::SequencerCheck;
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
 use crate::sim::time::Duration;
 
 /// How long a client waits in jeopardy for a new master.
 const GRACE: Duration = Duration::from_secs(45);
 
-/// The rules of Chubby.
-pub fn profile(params: &Params) -> Profile {
-    let silence = |more| Deadline { since: Since::Sent, thirds: 3, more, scan: Duration::ZERO };
-    Profile {
-        protocol: Protocol::Sessions(SessionRules {
-            bucket: Duration::ZERO,
-            scan: Duration::ZERO,
-            election_bonus: Duration::ZERO,
-            any_message_renews: false,
-            lock_delay: params.lockdelay.unwrap_or_default(),
-            delay_retry: Duration::ZERO,
-            grace: Duration::ZERO,
-            holder_watches: false,
-            token_comes_with_grant: true,
-            watch_outlives_session: false,
-            rechecks: true,
-            connection: Connection::Kept,
-            doubt: Some(silence(Duration::ZERO)),
-            given_up: silence(GRACE),
-        }),
-        servers: 1,
-        granted_lease: params.lease,
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: true,
-        has_values: false,
-        can_check_tokens: params.sequencer == SequencerCheck::Checked,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 3),
-        library_renews: true,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Election,
-        forgets: false,
-        handover: params.lockdelay.unwrap_or_default(),
-        cycle: Duration::ZERO,
-        is_random: false,
-        options: &[ServiceOption::LockDelay, ServiceOption::Sequencer],
+/// The options of Chubby.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Chubby {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// How long the lock is held back after its holder has failed. `None`: not at all.
+    pub lockdelay: Option<Duration>,
+}
+
+impl Chubby {
+    pub(super) fn profile(&self) -> Profile {
+        let silence = |more| Deadline { since: Since::Sent, thirds: 3, more, scan: Duration::ZERO };
+        Profile {
+            protocol: Protocol::Sessions(SessionRules {
+                bucket: Duration::ZERO,
+                scan: Duration::ZERO,
+                election_bonus: Duration::ZERO,
+                any_message_renews: false,
+                lock_delay: self.lockdelay.unwrap_or_default(),
+                delay_retry: Duration::ZERO,
+                grace: Duration::ZERO,
+                holder_watches: false,
+                token_comes_with_grant: true,
+                watch_outlives_session: false,
+                rechecks: true,
+                connection: Connection::Kept,
+                doubt: Some(silence(Duration::ZERO)),
+                given_up: silence(GRACE),
+            }),
+            servers: 1,
+            granted_lease: self.lease,
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: true,
+            has_values: false,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 3),
+            deadline: None,
+            library_renews: true,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Election,
+            forgets: false,
+            release_delay: self.lockdelay.unwrap_or_default(),
+            cycle: Duration::ZERO,
+            is_random: false,
+        }
     }
 }

@@ -17,62 +17,68 @@
 //! Left out: health checks, which end the session of a failed node sooner; and errors in place of
 //! silence, at which a holder gives up within seconds. Any waiter may win: here it is the first.
 
-use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-    SessionRules, Since,
-};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
 use crate::sim::time::Duration;
 
 const LOCK_DELAY: Duration = Duration::from_secs(15);
 const RETRY: Duration = Duration::from_secs(5);
 const BLOCKING_QUERY: Duration = Duration::from_secs(300);
 
-/// The rules of Consul.
-pub fn profile(params: &Params) -> Profile {
-    let granted_lease = params.lease.clamp(Duration::from_secs(10), Duration::from_secs(86_400));
-    let lock_delay = params.lockdelay.unwrap_or(LOCK_DELAY);
-    Profile {
-        protocol: Protocol::Sessions(SessionRules {
-            bucket: Duration::ZERO,
-            scan: Duration::ZERO,
-            election_bonus: Duration::ZERO,
-            any_message_renews: false,
-            lock_delay,
-            delay_retry: RETRY,
-            grace: granted_lease,
-            holder_watches: true,
-            token_comes_with_grant: true,
-            watch_outlives_session: false,
-            rechecks: true,
-            connection: Connection::Kept,
-            doubt: None,
-            given_up: Deadline {
-                since: Since::Heard,
-                thirds: 6,
-                more: BLOCKING_QUERY,
+/// The options of Consul.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Consul {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// How long the lock is held back after its holder has failed. `None`: 15 s.
+    pub lockdelay: Option<Duration>,
+}
+
+impl Consul {
+    pub(super) fn profile(&self) -> Profile {
+        let granted_lease = self.lease.clamp(Duration::from_secs(10), Duration::from_secs(86_400));
+        let lock_delay = self.lockdelay.unwrap_or(LOCK_DELAY);
+        Profile {
+            protocol: Protocol::Sessions(SessionRules {
+                bucket: Duration::ZERO,
                 scan: Duration::ZERO,
-            },
-        }),
-        servers: 1,
-        granted_lease,
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: true,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 2),
-        library_renews: true,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Election,
-        forgets: false,
-        handover: granted_lease
-            + lock_delay
-            + if lock_delay.is_zero() { Duration::ZERO } else { RETRY },
-        cycle: Duration::ZERO,
-        is_random: false,
-        options: &[ServiceOption::LockDelay],
+                election_bonus: Duration::ZERO,
+                any_message_renews: false,
+                lock_delay,
+                delay_retry: RETRY,
+                grace: granted_lease,
+                holder_watches: true,
+                token_comes_with_grant: true,
+                watch_outlives_session: false,
+                rechecks: true,
+                connection: Connection::Kept,
+                doubt: None,
+                given_up: Deadline {
+                    since: Since::Heard,
+                    thirds: 6,
+                    more: BLOCKING_QUERY,
+                    scan: Duration::ZERO,
+                },
+            }),
+            servers: 1,
+            granted_lease,
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: true,
+            has_values: false,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 2),
+            deadline: None,
+            library_renews: true,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Election,
+            forgets: false,
+            release_delay: granted_lease
+                + lock_delay
+                + if lock_delay.is_zero() { Duration::ZERO } else { RETRY },
+            cycle: Duration::ZERO,
+            is_random: false,
+        }
     }
 }

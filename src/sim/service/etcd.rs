@@ -30,11 +30,8 @@
 //! Left out: the round trips that grant the lease and confirm an uncontended lock, the time that
 //! Raft takes to commit, and other traffic, so tokens are consecutive.
 
-use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-    SessionRules, Since,
-};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
 use crate::sim::time::Duration;
 
 const SCAN: Duration = Duration::from_millis(500);
@@ -42,43 +39,57 @@ const LOOK: Duration = Duration::from_secs(1);
 const ELECTION_TIMEOUT: Duration = Duration::from_millis(1_000);
 const LEAST_LEASE: Duration = Duration::from_secs(2);
 
-/// The rules of etcd.
-pub fn profile(params: &Params) -> Profile {
-    Profile {
-        protocol: Protocol::Sessions(SessionRules {
-            bucket: Duration::ZERO,
-            scan: SCAN,
-            election_bonus: ELECTION_TIMEOUT,
-            any_message_renews: false,
-            lock_delay: Duration::ZERO,
-            delay_retry: Duration::ZERO,
-            grace: Duration::ZERO,
-            holder_watches: false,
-            token_comes_with_grant: false,
-            watch_outlives_session: true,
-            rechecks: params.recheck,
-            connection: Connection::Kept,
-            doubt: None,
-            given_up: Deadline { since: Since::Heard, thirds: 3, more: Duration::ZERO, scan: LOOK },
-        }),
-        servers: 1,
-        granted_lease: params.lease.round_up(Duration::from_secs(1)).max(LEAST_LEASE),
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: true,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 3),
-        library_renews: true,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Election,
-        forgets: false,
-        handover: SCAN,
-        // Scans come every 0.5 s, and clients look every 1 s, so both repeat after 1 s.
-        cycle: LOOK,
-        is_random: false,
-        options: &[ServiceOption::Recheck],
+/// The options of Etcd.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Etcd {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// Whether a waiter whose turn has come looks for its own key first.
+    pub recheck: bool,
+}
+
+impl Etcd {
+    pub(super) fn profile(&self) -> Profile {
+        Profile {
+            protocol: Protocol::Sessions(SessionRules {
+                bucket: Duration::ZERO,
+                scan: SCAN,
+                election_bonus: ELECTION_TIMEOUT,
+                any_message_renews: false,
+                lock_delay: Duration::ZERO,
+                delay_retry: Duration::ZERO,
+                grace: Duration::ZERO,
+                holder_watches: false,
+                token_comes_with_grant: false,
+                watch_outlives_session: true,
+                rechecks: self.recheck,
+                connection: Connection::Kept,
+                doubt: None,
+                given_up: Deadline {
+                    since: Since::Heard,
+                    thirds: 3,
+                    more: Duration::ZERO,
+                    scan: LOOK,
+                },
+            }),
+            servers: 1,
+            granted_lease: self.lease.round_up(Duration::from_secs(1)).max(LEAST_LEASE),
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: true,
+            has_values: false,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 3),
+            deadline: None,
+            library_renews: true,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Election,
+            forgets: false,
+            release_delay: SCAN,
+            // Scans come every 0.5 s, and clients look every 1 s, so both repeat after 1 s.
+            cycle: LOOK,
+            is_random: false,
+        }
     }
 }

@@ -22,46 +22,46 @@
 //! Left out: a Lease that is deleted, two processes with one identity, the read before a release,
 //! and that a leader works on while its release hangs. In an outage, requests fail and do not hang.
 
-use super::profile::{
-    Failover, LeaseClock, Profile, Protocol, RecordRules, RenewalInterval, ServiceOption,
-};
-use crate::sim::choice::Workload;
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{Protocol, RecordRules, ReleaseMode};
 use crate::sim::time::Duration;
 
-/// The rules of a Lease of Kubernetes.
-pub fn profile(params: &Params) -> Profile {
-    let granted_lease = Duration::from_secs((params.lease.as_millis() / 1_000).max(1));
-    let interval = RenewalInterval::Fraction(2, 15);
-    let retry = params.interval.unwrap_or(interval.of(granted_lease));
-    let retry_jitter = retry * 6 / 5;
-    let poll = if params.workload == Workload::Cron { params.every } else { retry + retry_jitter };
-    // One poll sees the last renewal late, and another one just misses the end of the lease.
-    let handover = poll * 2;
-    Profile {
-        protocol: Protocol::Record(RecordRules {
-            retry,
-            retry_jitter,
-            deadline: params.deadline.unwrap_or(granted_lease * 2 / 3),
-            release: params.release,
-        }),
-        servers: 1,
-        granted_lease,
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: true,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval,
-        library_renews: true,
-        library_releases: false,
-        can_omit_expiry: false,
-        failover: Failover::Election,
-        forgets: false,
-        handover,
-        cycle: Duration::ZERO,
-        is_random: true,
-        options: &[ServiceOption::Release, ServiceOption::Unlucky],
+/// The options of a Lease of Kubernetes.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Kubernetes {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// Whose lock a release frees.
+    pub release: ReleaseMode,
+    /// Whether a waiter draws the waits that delay its takeover most.
+    pub is_unlucky: bool,
+}
+
+impl Kubernetes {
+    pub(super) fn profile(&self) -> Profile {
+        let granted_lease = Duration::from_secs((self.lease.as_millis() / 1_000).max(1));
+        Profile {
+            protocol: Protocol::Record(RecordRules {
+                release: self.release,
+                is_unlucky: self.is_unlucky,
+            }),
+            servers: 1,
+            granted_lease,
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: true,
+            has_values: false,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(2, 15),
+            deadline: Some(granted_lease * 2 / 3),
+            library_renews: true,
+            library_releases: false,
+            can_omit_expiry: false,
+            failover: Failover::Election,
+            forgets: false,
+            release_delay: Duration::ZERO,
+            cycle: Duration::ZERO,
+            is_random: true,
+        }
     }
 }

@@ -1,316 +1,104 @@
-//! The lock services: the rules of each, and their servers.
-//!
-//! A service is a function that makes a [`Profile`] from the values of a run, in a file of its own.
-//! The servers know four protocols: [`sessions`] keep a queue of clients whose sessions they watch,
-//! [`keys`] hold a client's value for a while and turn everybody else away, a [`record`] leaves the
-//! timing to its clients, and [`connections`] keep the lock until they end.
+//! The lock services. Each has a file with its own options, its rules, and their sources.
 
 mod chubby;
-mod connections;
 mod consul;
 mod etcd;
-mod keys;
 mod kubernetes;
 mod postgres;
 mod profile;
-mod record;
 mod redis;
 mod redlock;
-mod sessions;
 mod shedlock;
 mod zookeeper;
 
-use super::choice::{ClockSetting, ServiceKind};
-use super::clock::ClientClock;
-use super::context::Context;
-use super::event::{Ended, Write};
-use super::message::Request;
-use super::node::{ClientId, ServerId};
-use super::setup::{Params, Setup};
-use super::time::{Duration, Time};
-use connections::Connections;
-use keys::Keys;
-pub use profile::{
-    Connection, ConnectionRules, Failover, KeyRules, LeaseClock, Profile, Protocol, RecordRules,
-    ServiceOption, SessionRules,
-};
-use record::Record;
-use sessions::Sessions;
+pub use chubby::Chubby;
+pub use consul::Consul;
+pub use etcd::Etcd;
+pub use kubernetes::Kubernetes;
+pub use postgres::Postgres;
+pub use profile::{Failover, LeaseClock, Profile, RenewalInterval};
+pub use redis::Redis;
+pub use redlock::Redlock;
+pub use shedlock::ShedLock;
+pub use zookeeper::ZooKeeper;
 
-/// The rules of the service that is chosen.
-pub fn profile(params: &Params) -> Profile {
-    match params.service {
-        ServiceKind::Etcd => etcd::profile(params),
-        ServiceKind::ZooKeeper => zookeeper::profile(params),
-        ServiceKind::Redis => redis::profile(params),
-        ServiceKind::Redlock => redlock::profile(params),
-        ServiceKind::Chubby => chubby::profile(params),
-        ServiceKind::Kubernetes => kubernetes::profile(params),
-        ServiceKind::Postgres => postgres::profile(params),
-        ServiceKind::ShedLock => shedlock::profile(params),
-        ServiceKind::Consul => consul::profile(params),
+use super::choice::choices;
+
+choices! {
+    /// The lock services that can be chosen.
+    ServiceKind {
+        /// A key under a lease in etcd, as its `concurrency` package makes it.
+        Etcd = "etcd",
+        /// An ephemeral sequential znode in ZooKeeper, as its lock recipe makes it.
+        ZooKeeper = "zookeeper",
+        /// `SET key value NX PX ttl` on one Redis server.
+        Redis = "redis",
+        /// The same on a majority of independent Redis servers.
+        Redlock = "redlock",
+        /// A lock with a sequencer in Google's Chubby.
+        Chubby = "chubby",
+        /// A Lease object of Kubernetes, as the leader election of client-go uses it.
+        Kubernetes = "kubernetes",
+        /// An advisory lock of PostgreSQL.
+        Postgres = "postgres",
+        /// A row with an expiry in an SQL database, as ShedLock uses it.
+        ShedLock = "shedlock",
+        /// A key that a session of Consul has acquired.
+        Consul = "consul",
     }
 }
 
-impl Params {
-    /// Whether the service has leases at all. Otherwise `lease` makes no difference.
-    pub fn has_lease(&self) -> bool {
-        !matches!(self.profile().protocol, Protocol::Connection(_))
-    }
-
-    /// Whether the lock ends by itself if nobody renews it.
-    pub fn expires(&self) -> bool {
-        self.profile().granted_lease.finite().is_some()
-    }
-
-    /// Whether only a waiter can end a lease, by taking the lock over.
-    pub fn is_timed_by_waiters(&self) -> bool {
-        matches!(self.profile().protocol, Protocol::Record(_))
-    }
-
-    /// Whether the lock belongs to a connection that clients share.
-    pub fn is_pooled(&self) -> bool {
-        matches!(self.profile().protocol, Protocol::Connection(rules) if rules.is_pooled)
-    }
-
-    /// Whether the wall clocks of the clients end a lease.
-    pub fn goes_by_client_clocks(&self) -> bool {
-        matches!(self.profile().protocol, Protocol::Keys(rules) if rules.client_time)
-    }
-
-    /// Whether the service keeps the minimum hold, so that a client need not wait for its end.
-    pub fn service_keeps_hold(&self) -> bool {
-        matches!(self.profile().protocol, Protocol::Keys(rules) if !rules.hold.is_zero())
-    }
-
-    /// How long the lock is held back after its holder has failed.
-    pub fn lock_delay(&self) -> Duration {
-        match self.profile().protocol {
-            Protocol::Sessions(rules) => rules.lock_delay,
-            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
-        }
-    }
+/// A lock service with its own options.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Service {
+    /// See [`ServiceKind::Etcd`].
+    Etcd(Etcd),
+    /// See [`ServiceKind::ZooKeeper`].
+    ZooKeeper(ZooKeeper),
+    /// See [`ServiceKind::Redis`].
+    Redis(Redis),
+    /// See [`ServiceKind::Redlock`].
+    Redlock(Redlock),
+    /// See [`ServiceKind::Chubby`].
+    Chubby(Chubby),
+    /// See [`ServiceKind::Kubernetes`].
+    Kubernetes(Kubernetes),
+    /// See [`ServiceKind::Postgres`].
+    Postgres(Postgres),
+    /// See [`ServiceKind::ShedLock`].
+    ShedLock(ShedLock),
+    /// See [`ServiceKind::Consul`].
+    Consul(Consul),
 }
 
-/// The lock service of a run: all its servers.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum LockService {
-    /// A queue of sessions.
-    Sessions(Sessions),
-    /// Servers that hold a key each.
-    Keys(Keys),
-    /// A record without timers.
-    Record(Record),
-    /// A lock that belongs to a connection.
-    Connections(Connections),
-}
-
-impl LockService {
-    /// The service of a setup, with the lock free.
-    pub fn new(setup: &Setup) -> LockService {
-        let Profile { protocol, servers, granted_lease, .. } = setup.params().profile();
-        match protocol {
-            Protocol::Sessions(rules) => LockService::Sessions(Sessions::new(rules, granted_lease)),
-            Protocol::Keys(rules) => {
-                LockService::Keys(Keys::new(rules, servers, setup.params().clients, granted_lease))
-            }
-            Protocol::Record(rules) => LockService::Record(Record::new(rules)),
-            Protocol::Connection(rules) => LockService::Connections(Connections::new(rules)),
-        }
-    }
-
-    /// Handles what a client asks of one of the servers.
-    pub fn request(
-        &mut self,
-        server: ServerId,
-        client: ClientId,
-        request: Request,
-        asked: Time,
-        context: &mut Context,
-    ) {
+impl Service {
+    /// Which service it is, without its options.
+    pub fn kind(&self) -> ServiceKind {
         match self {
-            LockService::Sessions(sessions) => sessions.request(client, request, asked, context),
-            LockService::Keys(keys) => keys.request(server, client, request, asked, context),
-            LockService::Record(record) => record.request(client, request, asked, context),
-            LockService::Connections(server) => server.request(client, request, asked, context),
+            Service::Etcd(_) => ServiceKind::Etcd,
+            Service::ZooKeeper(_) => ServiceKind::ZooKeeper,
+            Service::Redis(_) => ServiceKind::Redis,
+            Service::Redlock(_) => ServiceKind::Redlock,
+            Service::Chubby(_) => ServiceKind::Chubby,
+            Service::Kubernetes(_) => ServiceKind::Kubernetes,
+            Service::Postgres(_) => ServiceKind::Postgres,
+            Service::ShedLock(_) => ServiceKind::ShedLock,
+            Service::Consul(_) => ServiceKind::Consul,
         }
     }
 
-    /// Ends a client's lease or key if it is over by the server's clock.
-    pub fn check_lease(&mut self, server: ServerId, client: ClientId, context: &mut Context) {
+    /// Its rules with these options.
+    pub fn profile(&self) -> Profile {
         match self {
-            LockService::Sessions(sessions) => sessions.check(client, context),
-            LockService::Keys(keys) => keys.check(server, context),
-            LockService::Record(_) => {}
-            LockService::Connections(server) => server.check(client, context),
+            Service::Etcd(service) => service.profile(),
+            Service::ZooKeeper(service) => service.profile(),
+            Service::Redis(service) => service.profile(),
+            Service::Redlock(service) => service.profile(),
+            Service::Chubby(service) => service.profile(),
+            Service::Kubernetes(service) => service.profile(),
+            Service::Postgres(service) => service.profile(),
+            Service::ShedLock(service) => service.profile(),
+            Service::Consul(service) => service.profile(),
         }
-    }
-
-    /// Sets a server's clock forward. A monotonic clock notices only if that is done by slewing.
-    pub fn set_clock(
-        &mut self,
-        server: ServerId,
-        by: Duration,
-        how: ClockSetting,
-        context: &mut Context,
-    ) {
-        match self {
-            LockService::Sessions(sessions) => sessions.set_clock(by, how, context),
-            LockService::Keys(keys) => keys.set_clock(server, by, how, context),
-            LockService::Record(_) | LockService::Connections(_) => {}
-        }
-    }
-
-    /// The service loses its leader or its primary. Returns for how long nobody takes its place.
-    pub fn fail_over(&mut self, context: &mut Context) -> Duration {
-        match self {
-            LockService::Sessions(sessions) => sessions.lose_leader(context),
-            LockService::Record(record) => record.lose_leader(context),
-            LockService::Connections(server) => {
-                server.promote_standby(context);
-                Duration::ZERO
-            }
-            LockService::Keys(keys) => {
-                keys.promote_replica(context);
-                Duration::ZERO
-            }
-        }
-    }
-
-    /// A replica takes over, and the old primary lives on for one client. False where there is no
-    /// primary: a leader can do nothing without the others.
-    pub fn split(
-        &mut self,
-        client: ClientId,
-        length: Option<Duration>,
-        context: &mut Context,
-    ) -> bool {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) => false,
-            LockService::Connections(server) => {
-                server.split(client, length, context);
-                true
-            }
-            LockService::Keys(keys) => {
-                keys.split(client, length, context);
-                true
-            }
-        }
-    }
-
-    /// The old primary that lived on for a client is gone.
-    pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) => {}
-            LockService::Keys(keys) => keys.heal_split_brain(client, context),
-            LockService::Connections(server) => server.heal_split_brain(client, context),
-        }
-    }
-
-    /// Another leader takes the place of the one that was lost. A replica of Redis has done so
-    /// at once.
-    pub fn recover(&mut self, context: &mut Context) {
-        match self {
-            LockService::Sessions(sessions) => sessions.elect_leader(context),
-            LockService::Record(record) => record.elect_leader(context),
-            LockService::Keys(_) | LockService::Connections(_) => {}
-        }
-    }
-
-    /// A server dies, and with it all that it knows. A service with a quorum does not notice.
-    pub fn stop(&mut self, server: ServerId, down: Option<Duration>, context: &mut Context) {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
-            LockService::Keys(keys) => keys.stop(server, down, context),
-        }
-    }
-
-    /// A server that died takes part again.
-    pub fn restart(&mut self, server: ServerId, context: &mut Context) {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
-            LockService::Keys(keys) => keys.restart(server, context),
-        }
-    }
-
-    /// An outage begins or ends. Keys expire by the wall clock all the same.
-    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
-        match self {
-            LockService::Sessions(sessions) => sessions.set_down(is_down, context),
-            LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {}
-        }
-    }
-
-    /// Takes the lock, or the place in the queue, away from a client.
-    pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
-        match self {
-            LockService::Sessions(sessions) => sessions.revoke(client, context),
-            LockService::Keys(keys) => keys.revoke(client, context),
-            LockService::Record(record) => record.revoke(client, context),
-            LockService::Connections(server) => server.terminate(client, Ended::Revoked, context),
-        }
-    }
-
-    /// Who holds the lock.
-    pub fn holder(&self) -> Option<ClientId> {
-        match self {
-            LockService::Sessions(sessions) => sessions.holding_client(),
-            LockService::Keys(keys) => keys.holder(),
-            LockService::Record(record) => record.holder(),
-            LockService::Connections(server) => server.holder(),
-        }
-    }
-
-    /// Whether the lock is neither held nor held back.
-    pub fn is_free(&self) -> bool {
-        match self {
-            LockService::Sessions(sessions) => sessions.is_free(),
-            LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {
-                self.holder().is_none()
-            }
-        }
-    }
-
-    /// Whether a server runs.
-    pub fn is_up(&self, server: ServerId) -> bool {
-        match self {
-            LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => true,
-            LockService::Keys(keys) => keys.is_up(server),
-        }
-    }
-
-    /// Whether the service says that the sender of a write still has the lock that it had then, or
-    /// `None` if nobody answers.
-    pub fn vouches_for(&self, write: &Write) -> Option<bool> {
-        match self {
-            LockService::Sessions(sessions) => sessions.vouches_for(write.client, write.token),
-            LockService::Keys(keys) => Some(keys.stores(write.value)),
-            LockService::Record(_) => Some(false),
-            LockService::Connections(server) => Some(server.can_commit(write)),
-        }
-    }
-
-    /// A client's clock was set.
-    pub fn set_client_clock(
-        &mut self,
-        client: ClientId,
-        clock: ClientClock,
-        context: &mut Context,
-    ) {
-        if let LockService::Keys(keys) = self {
-            keys.set_client_clock(client, clock, context);
-        }
-    }
-
-    /// A client's link was cut or healed.
-    pub fn watch_link(&mut self, client: ClientId, context: &mut Context) {
-        if let LockService::Connections(server) = self {
-            server.watch_link(client, context);
-        }
-    }
-
-    /// When the connection of a holder that is cut off times out.
-    pub fn timeout(&self) -> Option<Time> {
-        if let LockService::Connections(server) = self { server.timeout() } else { None }
     }
 }

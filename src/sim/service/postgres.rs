@@ -22,42 +22,47 @@
 //! minutes or an hour of use; and commits that a failover loses. A cut stops only the messages
 //! about the lock.
 
-use super::profile::{
-    ConnectionRules, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-};
-use crate::sim::choice::{Policy, Pool};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{ConnectionRules, Protocol};
 use crate::sim::time::Duration;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 const CHECK_DEADLINE: Duration = Duration::from_secs(10);
 
-/// The rules of an advisory lock.
-pub fn profile(params: &Params) -> Profile {
-    let is_pooled = params.pool == Pool::Transaction && params.storage != Policy::Transaction;
-    Profile {
-        protocol: Protocol::Connection(ConnectionRules {
-            keepalive: params.keepalive,
-            deadline: params.deadline.unwrap_or(CHECK_DEADLINE),
-            is_pooled,
-        }),
-        servers: 1,
-        granted_lease: Duration::FOREVER,
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: false,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: true,
-        interval: RenewalInterval::Fixed(CHECK_INTERVAL),
-        library_renews: false,
-        library_releases: true,
-        can_omit_expiry: true,
-        failover: Failover::Promotion,
-        forgets: false,
-        handover: Duration::ZERO,
-        cycle: Duration::ZERO,
-        is_random: is_pooled,
-        options: &[ServiceOption::Pool, ServiceOption::Keepalive],
+/// The options of an advisory lock of PostgreSQL.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Postgres {
+    /// Whether each statement may run on another connection of a pool.
+    pub is_pooled: bool,
+    /// How long the server keeps the connection of a host that does not answer.
+    pub keepalive: Duration,
+}
+
+impl Postgres {
+    pub(super) fn profile(&self) -> Profile {
+        let is_pooled = self.is_pooled;
+        Profile {
+            protocol: Protocol::Connection(ConnectionRules {
+                keepalive: self.keepalive,
+                is_pooled,
+            }),
+            servers: 1,
+            granted_lease: Duration::FOREVER,
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: false,
+            has_values: false,
+            has_transactions: true,
+            interval: RenewalInterval::Fixed(CHECK_INTERVAL),
+            deadline: Some(CHECK_DEADLINE),
+            library_renews: false,
+            library_releases: true,
+            can_omit_expiry: true,
+            failover: Failover::Promotion,
+            forgets: false,
+            release_delay: Duration::ZERO,
+            cycle: Duration::ZERO,
+            is_random: is_pooled,
+        }
     }
 }

@@ -26,80 +26,64 @@
 //!
 //! Left out: servers that keep their keys on disk.
 
-use super::profile::{
-    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-};
-use crate::sim::choice::{Scenario, TokenSource};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::sim::time::Duration;
 
-/// The rules of a single Redis.
-pub fn profile(params: &Params) -> Profile {
-    let counts = params.token == TokenSource::Incr;
-    Profile {
-        protocol: Protocol::Keys(KeyRules {
-            drift_allowance: Duration::ZERO,
-            timeout: Duration::from_millis(500),
-            insists: true,
-            counts,
-            release: params.release,
-            extend: params.extend,
-            lag: Some(lag(params)),
-            client_time: false,
-            hold: Duration::ZERO,
-        }),
-        servers: 1,
-        granted_lease: params
-            .lease
-            .finite()
-            .map_or(Duration::FOREVER, |it| Duration::from_millis(it.as_millis())),
-        lease_clock: LeaseClock::Wall,
-        client_clock: LeaseClock::Wall,
-        has_tokens: counts,
-        has_values: true,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 3),
-        library_renews: false,
-        library_releases: true,
-        can_omit_expiry: true,
-        failover: Failover::Promotion,
-        forgets: true,
-        handover: params.retry,
-        cycle: Duration::ZERO,
-        is_random: true,
-        options: &[
-            ServiceOption::Retry,
-            ServiceOption::Unlucky,
-            ServiceOption::Token,
-            ServiceOption::Release,
-            ServiceOption::Extend,
-            ServiceOption::Restart,
-            ServiceOption::Lag,
-        ],
-    }
+/// The options of Redis.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Redis {
+    /// The time to live of the key. With [`Duration::FOREVER`], it never expires.
+    pub lease: Duration,
+    /// How a waiter asks again.
+    pub polling: Polling,
+    /// Whether each new holder increments a counter, for a fencing token.
+    pub counts: bool,
+    /// Whose lock a release frees.
+    pub release: ReleaseMode,
+    /// What a renewal does with a key that is not the client's own.
+    pub extend: RenewMode,
+    /// How far the replica is behind.
+    pub lag: Duration,
 }
 
-/// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its lock,
-/// and there the replica is far enough behind not to know of it.
-pub(super) fn lag(params: &Params) -> Duration {
-    match params.scenario {
-        Scenario::Failover => {
-            params.lag.max(params.latency + params.jitter + Duration::from_millis(1))
+impl Redis {
+    pub(super) fn profile(&self) -> Profile {
+        let counts = self.counts;
+        Profile {
+            protocol: Protocol::Keys(KeyRules {
+                drift_allowance: Duration::ZERO,
+                timeout: Duration::from_millis(500),
+                insists: true,
+                counts,
+                release: self.release,
+                extend: self.extend,
+                lag: Some(self.lag),
+                client_time: false,
+                keeps_hold: false,
+                cleans_up: true,
+                polling: self.polling,
+            }),
+            servers: 1,
+            granted_lease: self
+                .lease
+                .finite()
+                .map_or(Duration::FOREVER, |it| Duration::from_millis(it.as_millis())),
+            lease_clock: LeaseClock::Wall,
+            client_clock: LeaseClock::Wall,
+            has_tokens: counts,
+            has_values: true,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 3),
+            deadline: None,
+            library_renews: false,
+            library_releases: true,
+            can_omit_expiry: true,
+            failover: Failover::Promotion,
+            forgets: true,
+            release_delay: self.polling.retry,
+            cycle: Duration::ZERO,
+            is_random: true,
         }
-        Scenario::Normal
-        | Scenario::Pause
-        | Scenario::CheckPause
-        | Scenario::Overrun
-        | Scenario::Delay
-        | Scenario::Crash
-        | Scenario::Partition
-        | Scenario::ClockJump
-        | Scenario::Outage
-        | Scenario::Hang
-        | Scenario::Stop
-        | Scenario::Revoke
-        | Scenario::Late
-        | Scenario::Custom => params.lag,
     }
 }

@@ -15,51 +15,57 @@
 //! - A server that has lost its memory is to stay away until every key that it may have known is
 //!   over (`restart=delayed`).
 
-use super::profile::{
-    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-};
-use crate::sim::choice::{ReleaseMode, RenewMode};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::node::ServerId;
+use crate::sim::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::sim::time::Duration;
 
-/// The rules of Redlock.
-pub fn profile(params: &Params) -> Profile {
-    let granted_lease = Duration::from_millis(params.lease.as_millis());
-    Profile {
-        protocol: Protocol::Keys(KeyRules {
-            drift_allowance: granted_lease / 100 + Duration::from_millis(2),
-            timeout: Duration::from_millis(50),
-            // A key that is not deleted ends by itself.
-            insists: false,
-            counts: false,
-            release: ReleaseMode::Safe,
-            extend: RenewMode::Safe,
-            lag: None,
-            client_time: false,
-            hold: Duration::ZERO,
-        }),
-        servers: params.nodes,
-        granted_lease,
-        lease_clock: LeaseClock::Wall,
-        client_clock: LeaseClock::Wall,
-        has_tokens: false,
-        has_values: true,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 3),
-        library_renews: false,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Restart,
-        forgets: true,
-        handover: params.retry,
-        cycle: Duration::ZERO,
-        is_random: true,
-        options: &[
-            ServiceOption::Nodes,
-            ServiceOption::Retry,
-            ServiceOption::Unlucky,
-            ServiceOption::Restart,
-        ],
+/// The options of Redlock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Redlock {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// How many servers there are, from 1 to 7.
+    pub nodes: u8,
+    /// How a waiter asks again.
+    pub polling: Polling,
+}
+
+impl Redlock {
+    pub(super) fn profile(&self) -> Profile {
+        let granted_lease = Duration::from_millis(self.lease.as_millis());
+        Profile {
+            protocol: Protocol::Keys(KeyRules {
+                drift_allowance: granted_lease / 100 + Duration::from_millis(2),
+                timeout: Duration::from_millis(50),
+                // A key that is not deleted ends by itself.
+                insists: false,
+                counts: false,
+                release: ReleaseMode::Safe,
+                extend: RenewMode::Safe,
+                lag: None,
+                client_time: false,
+                keeps_hold: false,
+                cleans_up: true,
+                polling: self.polling,
+            }),
+            servers: self.nodes.clamp(1, ServerId::MOST),
+            granted_lease,
+            lease_clock: LeaseClock::Wall,
+            client_clock: LeaseClock::Wall,
+            has_tokens: false,
+            has_values: true,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 3),
+            deadline: None,
+            library_renews: false,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Restart,
+            forgets: true,
+            release_delay: self.polling.retry,
+            cycle: Duration::ZERO,
+            is_random: true,
+        }
     }
 }

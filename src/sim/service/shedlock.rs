@@ -18,52 +18,58 @@
 //! Left out: the time between reading the clock and the update (ShedLock#132). A clock that is set
 //! does not move the timer of a job: `starts` does that.
 
-use super::profile::{
-    Failover, KeyRules, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-};
-use super::redis::lag;
-use crate::sim::choice::{Policy, RenewMode};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::sim::time::Duration;
 
-/// The rules of ShedLock.
-pub fn profile(params: &Params) -> Profile {
-    let is_synchronous = params.storage == Policy::Transaction;
-    Profile {
-        protocol: Protocol::Keys(KeyRules {
-            drift_allowance: Duration::ZERO,
-            timeout: Duration::from_millis(500),
-            insists: false,
-            counts: false,
-            release: params.release,
-            extend: RenewMode::Safe,
-            lag: Some(if is_synchronous { Duration::ZERO } else { lag(params) }),
-            client_time: !params.dbtime,
-            hold: params.hold,
-        }),
-        servers: 1,
-        granted_lease: Duration::from_millis(params.lease.as_millis()),
-        lease_clock: LeaseClock::Wall,
-        client_clock: LeaseClock::Wall,
-        has_tokens: false,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: true,
-        interval: RenewalInterval::Fraction(1, 2),
-        library_renews: false,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Promotion,
-        forgets: false,
-        handover: params.retry,
-        cycle: Duration::ZERO,
-        is_random: true,
-        options: &[
-            ServiceOption::DbTime,
-            ServiceOption::Retry,
-            ServiceOption::Unlucky,
-            ServiceOption::Release,
-            ServiceOption::Lag,
-        ],
+/// The options of ShedLock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ShedLock {
+    /// The setting `lockAtMostFor`.
+    pub lease: Duration,
+    /// How a waiter asks again.
+    pub polling: Polling,
+    /// Whose lock a release frees.
+    pub release: ReleaseMode,
+    /// How far the replica is behind.
+    pub lag: Duration,
+    /// Whether it goes by the database's clock, and not by those of its clients.
+    pub dbtime: bool,
+}
+
+impl ShedLock {
+    pub(super) fn profile(&self) -> Profile {
+        Profile {
+            protocol: Protocol::Keys(KeyRules {
+                drift_allowance: Duration::ZERO,
+                timeout: Duration::from_millis(500),
+                insists: false,
+                counts: false,
+                release: self.release,
+                extend: RenewMode::Safe,
+                lag: Some(self.lag),
+                client_time: !self.dbtime,
+                keeps_hold: true,
+                cleans_up: false,
+                polling: self.polling,
+            }),
+            servers: 1,
+            granted_lease: Duration::from_millis(self.lease.as_millis()),
+            lease_clock: LeaseClock::Wall,
+            client_clock: LeaseClock::Wall,
+            has_tokens: false,
+            has_values: false,
+            has_transactions: true,
+            interval: RenewalInterval::Fraction(1, 2),
+            deadline: None,
+            library_renews: false,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Promotion,
+            forgets: false,
+            release_delay: self.polling.retry,
+            cycle: Duration::ZERO,
+            is_random: true,
+        }
     }
 }

@@ -27,59 +27,65 @@
 //! uncontended create, the time that a quorum takes to commit, and other traffic, so tokens are
 //! consecutive.
 
-use super::profile::{
-    Connection, Deadline, Failover, LeaseClock, Profile, Protocol, RenewalInterval, ServiceOption,
-    SessionRules, Since,
-};
-use crate::sim::setup::Params;
+use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use crate::sim::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
 use crate::sim::time::Duration;
 
 const RECONNECT: Duration = Duration::from_secs(1);
 
-/// The rules of ZooKeeper.
-pub fn profile(params: &Params) -> Profile {
-    let silence = |thirds| Deadline {
-        since: Since::Heard,
-        thirds,
-        more: Duration::ZERO,
-        scan: Duration::ZERO,
-    };
-    Profile {
-        protocol: Protocol::Sessions(SessionRules {
-            // Buckets count from the beginning of the run.
-            bucket: params.tick,
+/// The options of ZooKeeper.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct ZooKeeper {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// The server's `tickTime`.
+    pub tick: Duration,
+}
+
+impl ZooKeeper {
+    pub(super) fn profile(&self) -> Profile {
+        let silence = |thirds| Deadline {
+            since: Since::Heard,
+            thirds,
+            more: Duration::ZERO,
             scan: Duration::ZERO,
-            election_bonus: Duration::ZERO,
-            any_message_renews: true,
-            lock_delay: Duration::ZERO,
-            delay_retry: Duration::ZERO,
-            grace: Duration::ZERO,
-            holder_watches: false,
-            token_comes_with_grant: false,
-            watch_outlives_session: false,
-            rechecks: true,
-            connection: Connection::Closed { reconnect: RECONNECT },
-            doubt: Some(silence(2)),
-            given_up: silence(4),
-        }),
-        servers: 1,
-        granted_lease: params.lease.clamp(params.tick * 2, params.tick * 20),
-        lease_clock: LeaseClock::Monotonic,
-        client_clock: LeaseClock::Monotonic,
-        has_tokens: true,
-        has_values: false,
-        can_check_tokens: false,
-        has_transactions: false,
-        interval: RenewalInterval::Fraction(1, 3),
-        library_renews: true,
-        library_releases: true,
-        can_omit_expiry: false,
-        failover: Failover::Election,
-        forgets: false,
-        handover: params.tick,
-        cycle: params.tick,
-        is_random: true,
-        options: &[ServiceOption::Tick],
+        };
+        Profile {
+            protocol: Protocol::Sessions(SessionRules {
+                // Buckets count from the beginning of the run.
+                bucket: self.tick,
+                scan: Duration::ZERO,
+                election_bonus: Duration::ZERO,
+                any_message_renews: true,
+                lock_delay: Duration::ZERO,
+                delay_retry: Duration::ZERO,
+                grace: Duration::ZERO,
+                holder_watches: false,
+                token_comes_with_grant: false,
+                watch_outlives_session: false,
+                rechecks: true,
+                connection: Connection::Closed { reconnect: RECONNECT },
+                doubt: Some(silence(2)),
+                given_up: silence(4),
+            }),
+            servers: 1,
+            granted_lease: self.lease.clamp(self.tick * 2, self.tick * 20),
+            lease_clock: LeaseClock::Monotonic,
+            client_clock: LeaseClock::Monotonic,
+            has_tokens: true,
+            has_values: false,
+            has_transactions: false,
+            interval: RenewalInterval::Fraction(1, 3),
+            deadline: None,
+            library_renews: true,
+            library_releases: true,
+            can_omit_expiry: false,
+            failover: Failover::Election,
+            forgets: false,
+            release_delay: self.tick,
+            cycle: self.tick,
+            is_random: true,
+        }
     }
 }
 
@@ -90,8 +96,8 @@ mod tests {
 
     #[test]
     fn a_session_ends_at_the_next_boundary_even_from_a_boundary() {
-        let params = Params { tick: Duration::from_secs(2), ..Params::default() };
-        let Protocol::Sessions(rules) = profile(&params).protocol else {
+        let zookeeper = ZooKeeper { lease: Duration::from_secs(4), tick: Duration::from_secs(2) };
+        let Protocol::Sessions(rules) = zookeeper.profile().protocol else {
             panic!("ZooKeeper has sessions");
         };
         let at = |millis| Time::ZERO + Duration::from_millis(millis);

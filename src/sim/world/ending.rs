@@ -1,12 +1,13 @@
 //! When a run is over, and why. A deadlock follows from the state, never from a limit.
 
 use super::World;
-use crate::sim::choice::Workload;
-use crate::sim::client::{Client, Occupation};
-use crate::sim::node::{ClientId, ServerId};
+use crate::sim::client::Client;
+use crate::sim::event_queue::{Scheduled, Timer};
+use crate::sim::node::{ClientId, Period, ServerId};
 use crate::sim::outcome::{Ending, RunEnd};
-use crate::sim::service::{LockService, Protocol};
-use crate::sim::time::Duration;
+use crate::sim::protocol::Protocol;
+use crate::sim::time::{Duration, Time};
+use crate::sim::workload::{Occupation, Situation};
 use Occupation::{Hung, Idle, Over, Releasing, Waiting, Working};
 
 /// How many steps a run takes at the most. This bounds its time and its memory.
@@ -18,99 +19,37 @@ const SLACK: Duration = Duration::from_secs(2);
 impl World {
     /// How the run ends, if it ends now.
     pub fn end(&self) -> RunEnd {
-        let (ending, params) = (self.ending(), self.setup.params());
+        let ending = self.progress.ending(self);
         RunEnd {
             at: self.now,
             ending,
-            workload: params.workload,
+            requeues: self.setup().workload.kind().repeats(),
             open_period: self.open_period(ending),
             waiting: self.those(&[Waiting]).filter(|_| ending == Ending::Deadlock).collect(),
-            guarantee: params.guarantee(),
+            guarantee: self.setup().guarantee(),
             unfinished: self.those(&[Working, Hung, Releasing]).collect(),
         }
     }
 
-    /// This is asked before every step, so the cheap tests come first.
     pub(super) fn is_over(&self) -> bool {
-        let is_quiet = self.network.is_quiet() && !self.storage.is_waiting();
-        let is_done = || is_quiet && self.clients.iter().all(Client::is_over);
-        self.steps >= MOST_STEPS
-            || match self.setup.params().workload {
-                Workload::Update => is_done() || self.is_at_standstill(),
-                Workload::Leader => {
-                    is_done() || self.is_at_standstill() || self.has_established_leader()
-                }
-                Workload::Cron => {
-                    self.schedule.is_overfull()
-                        || is_quiet
-                            && self.is_schedule_done()
-                            && self.all_are(&[Idle, Hung, Releasing, Over])
-                            && self.those(&[Releasing]).all(|id| self.is_locked_out(id))
-                }
-            }
+        self.steps >= MOST_STEPS || self.progress.is_over(self)
     }
 
-    fn ending(&self) -> Ending {
-        let is_calm = !self.has_pending_fault();
-        let is_deadlock = || {
-            let mut candidates = self.those(&[Idle, Waiting, Releasing]);
-            self.all_are(&[Over])
-                || is_calm
-                    && !self.has(Working)
-                    && (self.is_lock_stranded()
-                        || candidates.all(|id| self.is_locked_out(id))
-                        || self.has(Waiting) && self.event_queue.next_at().is_none())
-        };
-        match self.setup.params().workload {
-            Workload::Update
-                if self.all_are(&[Over]) || is_calm && self.all_are(&[Hung, Releasing, Over]) =>
-            {
-                Ending::Complete
+    /// The first period whose job somebody may still do.
+    fn open_period(&self, ending: Ending) -> Option<Period> {
+        let last = self.progress.schedule()?.period?;
+        match ending {
+            Ending::Complete | Ending::Deadlock => Some(last.next()),
+            Ending::CutShort => {
+                self.clients.iter().filter(|it| !it.is_over()).map(|it| it.period()).min().flatten()
             }
-            Workload::Leader if self.has_established_leader() => Ending::Complete,
-            Workload::Update | Workload::Leader | Workload::Cron if is_deadlock() => {
-                Ending::Deadlock
-            }
-            Workload::Cron
-                if self.is_schedule_done() && !self.has(Working) && !self.has(Waiting) =>
-            {
-                Ending::Complete
-            }
-            Workload::Update | Workload::Leader | Workload::Cron => Ending::CutShort,
         }
     }
 
     pub(super) fn those(&self, occupations: &[Occupation]) -> impl Iterator<Item = ClientId> {
-        self.setup
-            .clients()
+        self.setup()
+            .client_ids()
             .filter(|id| occupations.contains(&self.clients[id.index()].occupation()))
-    }
-
-    pub(super) fn all_are(&self, occupations: &[Occupation]) -> bool {
-        self.clients.iter().all(|client| occupations.contains(&client.occupation()))
-    }
-
-    fn has(&self, occupation: Occupation) -> bool {
-        self.clients.iter().any(|client| client.occupation() == occupation)
-    }
-
-    /// Whether every lease from the time of the last fault has ended or was renewed since.
-    pub(super) fn has_outlasted_faults(&self) -> bool {
-        let params = self.setup.params();
-        let messages = (params.latency + params.jitter) * 4;
-        let wait = params.finite_lease() + params.profile().handover + messages + SLACK;
-        self.faults.last.is_none_or(|last| self.now >= last + wait)
-    }
-
-    /// Whether only renewals for hung work and futile tries are left.
-    fn is_at_standstill(&self) -> bool {
-        (self.setup.params().lease.finite().is_none()
-            || matches!(self.service, LockService::Connections(_))
-            || self.has(Hung))
-            && self.all_are(&[Waiting, Hung, Over])
-            && self.now > self.setup.last_start() + SLACK
-            && !self.has_pending_fault()
-            && (self.is_lock_stranded() || !self.has(Waiting) && self.network.is_quiet())
     }
 
     /// Whether the lock stays for ever with a client that does not work, unless a fault comes.
@@ -118,23 +57,22 @@ impl World {
         let Some(id) = self.service.holder().filter(|_| self.has_outlasted_faults()) else {
             return false;
         };
-        if let LockService::Connections(server) = &self.service {
-            return self.setup.clients().all(|id| {
+        if !self.profile().has_lease() {
+            return self.setup().client_ids().all(|id| {
                 let client = &self.clients[id.index()];
                 match client.occupation() {
                     Hung => true,
                     Working => false,
                     _ if self.is_locked_out(id) => true,
                     Over => !client.awaits_answer(),
-                    Waiting => server.is_queued(id),
+                    Waiting => self.service.is_queued(id),
                     // Its next try may run on the connection that has the lock.
-                    Idle => !self.setup.params().is_pooled(),
+                    Idle => !self.profile().is_pooled(),
                     Releasing => false,
                 }
             });
         }
-        let (holder, is_endless) =
-            (&self.clients[id.index()], self.setup.params().lease.finite().is_none());
+        let (holder, is_endless) = (&self.clients[id.index()], !self.profile().expires());
         match holder.occupation() {
             Hung => is_endless || holder.keeps_renewing(self.now),
             Over => is_endless,
@@ -148,27 +86,96 @@ impl World {
     /// Whether a client cannot get even a free lock: it reaches too few servers, or each key is
     /// over before it hears of it.
     fn is_locked_out(&self, id: ClientId) -> bool {
-        let params = self.setup.params();
-        let is_too_slow = match params.profile().protocol {
-            Protocol::Keys(rules) => {
-                params.latency * 2 + rules.drift_allowance >= self.setup.granted_lease()
-            }
-            Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
-        };
+        let profile = self.profile();
+        let is_too_slow = matches!(profile.protocol, Protocol::Keys(_))
+            && self.setup().latency * 2 + profile.drift_allowance() >= profile.granted_lease;
         let reaches =
             |server: &ServerId| self.service.is_up(*server) && !self.network.is_cut(id, *server);
         is_too_slow
-            || ServerId::first(self.setup.servers()).filter(reaches).count()
-                < self.setup.majority().into()
+            || ServerId::first(profile.servers).filter(reaches).count() < profile.majority().into()
+    }
+}
+
+/// These are asked before every step, so the cheap tests come first.
+impl Situation for World {
+    fn all_are(&self, occupations: &[Occupation]) -> bool {
+        self.clients.iter().all(|client| occupations.contains(&client.occupation()))
     }
 
-    /// Whether the holder of the lock leads alone, and no fault is left to change that. Behind a
-    /// pool, two can lead for ever.
-    fn has_established_leader(&self) -> bool {
-        self.service.holder().is_some_and(|holder| {
-            self.clients[holder.index()]
-                .is_established(self.faults.last.unwrap_or_default(), &self.setup)
-        }) && (self.those(&[Working]).count() == 1 || self.setup.params().is_pooled())
+    fn count(&self, occupation: Occupation) -> usize {
+        self.clients.iter().filter(|client| client.occupation() == occupation).count()
+    }
+
+    fn are_locked_out(&self, occupations: &[Occupation]) -> bool {
+        self.those(occupations).all(|id| self.is_locked_out(id))
+    }
+
+    fn is_quiet(&self) -> bool {
+        self.network.is_quiet() && !self.storage.is_waiting()
+    }
+
+    fn last_fault(&self) -> Option<Time> {
+        self.faults.last
+    }
+
+    fn has_pending_fault(&self) -> bool {
+        self.faults.last > Some(self.now)
+            || self.service.timeout().is_some()
+            || self.event_queue.iter().any(|(at, what)| match what {
+                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(..) => true,
+                Scheduled::Arrives(envelope) => self.is_late_write(&envelope.message, at),
+                Scheduled::LeaseCheck(..)
+                | Scheduled::LockDelayCheck
+                | Scheduled::PeriodBegins(_)
+                | Scheduled::ClientTimer(..) => false,
+            })
+    }
+
+    fn has_pending_job(&self) -> bool {
+        self.event_queue
+            .time_of(|what| matches!(what, Scheduled::ClientTimer(_, Timer::Due(_))))
+            .is_some()
+    }
+
+    fn has_outlasted_faults(&self) -> bool {
+        self.faults.last.is_none_or(|last| {
+            let setup = self.setup();
+            self.now
+                >= last
+                    + self.profile().finite_lease()
+                    + setup.handover()
+                    + setup.longest_trip() * 4
+                    + SLACK
+        })
+    }
+
+    fn is_lock_free(&self) -> bool {
+        self.service.is_free()
+    }
+
+    fn is_lock_shared(&self) -> bool {
+        self.profile().is_pooled()
+    }
+
+    fn has_proven_holder(&self) -> bool {
+        let last_fault = self.faults.last.unwrap_or_default();
+        self.service.holder().is_some_and(|id| self.clients[id.index()].is_established(last_fault))
+    }
+
+    fn is_at_standstill(&self) -> bool {
+        (!self.profile().expires() || self.clients.iter().any(Client::is_hung))
+            && self.all_are(&[Waiting, Hung, Over])
+            && self.now > self.setup().last_start() + SLACK
             && !self.has_pending_fault()
+            && (self.is_lock_stranded() || self.count(Waiting) == 0 && self.network.is_quiet())
+    }
+
+    fn is_deadlocked(&self) -> bool {
+        self.all_are(&[Over])
+            || !self.has_pending_fault()
+                && self.count(Working) == 0
+                && (self.is_lock_stranded()
+                    || self.are_locked_out(&[Idle, Waiting, Releasing])
+                    || self.count(Waiting) > 0 && self.event_queue.next_at().is_none())
     }
 }

@@ -1,7 +1,6 @@
 //! Begins and ends the faults of a run.
 
-use super::{Actors, World};
-use crate::sim::choice::ClockSetting;
+use super::{Actors, Constants, World};
 use crate::sim::client::Client;
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, Observer};
@@ -36,17 +35,21 @@ impl Actors<'_> {
                 self.set_client_clock(id, Direction::Back, amount, context)
             }
             (FaultKind::Jump, Target::Server(server)) => {
-                let (how, rate) = (context.setup.params().clock, context.setup.params().slew);
-                let what = match how {
-                    ClockSetting::Step => EventKind::Jumped { by: amount },
-                    ClockSetting::Slew => EventKind::Slewed { by: amount, rate },
-                };
+                let slew = self.constants.setup.slew;
+                let what = slew.map_or(EventKind::Jumped { by: amount }, |rate| {
+                    EventKind::Slewed { by: amount, rate }
+                });
                 context.emit(Node::Server(server), what);
-                self.service.set_clock(server, amount, how, context);
+                self.service.set_clock(server, amount, slew, context);
             }
             (FaultKind::Delay | FaultKind::Lose, Target::Message(id, route)) => {
                 // The fault is over when it has met its message.
-                return context.network.delay_next(id, route, lasts, context.setup.servers());
+                return context.network.delay_next(
+                    id,
+                    route,
+                    lasts,
+                    self.constants.profile.servers,
+                );
             }
             (FaultKind::Partition, Target::Connection(id, server)) => {
                 if context.network.partition(id, server) {
@@ -150,7 +153,10 @@ impl Actors<'_> {
         by: Duration,
         context: &mut Context,
     ) {
-        if let Some(clock) = self.client(id).set_clock(to, by, context) {
+        let Constants { setup, profile } = self.constants;
+        if let Some(clock) =
+            self.client(id).set_clock(to, by, setup.slew, profile.client_clock, context)
+        {
             self.service.set_client_clock(id, clock, context);
         }
     }
@@ -169,7 +175,7 @@ impl World {
     }
 
     pub(super) fn inject_now(&mut self, fault: Fault, observer: &mut dyn Observer) {
-        if fault.is_possible(&self.setup.params().profile(), self.setup.params().clients) {
+        if fault.is_possible(self.profile(), self.setup().clients.count()) {
             self.note_fault();
             self.with(observer, |actors, context| actors.begin_fault(fault, context));
         }
@@ -182,26 +188,11 @@ impl World {
 
     pub(super) fn note_fault(&mut self) {
         self.faults.note(self.now);
-        self.clients.iter_mut().for_each(Client::reset_streak);
+        self.clients.iter_mut().for_each(Client::note_fault);
     }
 
     /// Whether a message is a write that a fault has held up.
     pub(super) fn is_late_write(&self, message: &Message, arrival: Time) -> bool {
-        let params = self.setup.params();
-        matches!(message, Message::Write(write) if arrival > write.sent + params.latency + params.jitter)
-    }
-
-    /// Whether a fault is still to begin or to end.
-    pub(super) fn has_pending_fault(&self) -> bool {
-        self.faults.last > Some(self.now)
-            || self.service.timeout().is_some()
-            || self.event_queue.iter().any(|(at, what)| match what {
-                Scheduled::FaultBegins(_) | Scheduled::FaultEnds(..) => true,
-                Scheduled::Arrives(envelope) => self.is_late_write(&envelope.message, at),
-                Scheduled::LeaseCheck(..)
-                | Scheduled::LockDelayCheck
-                | Scheduled::PeriodBegins(_)
-                | Scheduled::ClientTimer(..) => false,
-            })
+        matches!(message, Message::Write(write) if arrival > write.sent + self.setup().longest_trip())
     }
 }

@@ -6,7 +6,6 @@
 use std::hash::{Hash, Hasher};
 
 use super::World;
-use crate::sim::choice::{ClockSetting, Workload};
 use crate::sim::event::Observer;
 use crate::sim::event_queue::Scheduled;
 use crate::sim::fault::{Fault, Route, Target};
@@ -63,7 +62,7 @@ pub enum Onset {
 impl Hash for World {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let World {
-            setup: _,
+            constants: _,
             now,
             event_queue,
             faults,
@@ -73,14 +72,13 @@ impl Hash for World {
             storage,
             clients,
             attempts,
-            schedule,
+            progress,
             outages,
             steps: _,
         } = self;
         (now, event_queue, faults, network, random, service, storage, clients, attempts)
             .hash(state);
-        let repeats = self.setup.params().workload != Workload::Update;
-        (schedule, outages, faults.last.filter(|_| repeats)).hash(state);
+        (progress, outages, faults.last.filter(|_| self.repeats())).hash(state);
     }
 }
 
@@ -94,7 +92,7 @@ impl World {
     /// Whether anything that happens at the next time may concern one of these nodes. A fault may
     /// happen to anybody, and without latency one thing may lead to any other.
     pub(crate) fn may_concern(&self, is: impl Fn(Node) -> bool) -> bool {
-        self.setup.params().latency.is_zero()
+        self.setup().latency.is_zero()
             || self.faults.are_to_come()
             || self.event_queue.has_next(|what| match *what {
                 Scheduled::FaultBegins(_)
@@ -110,8 +108,8 @@ impl World {
     /// The clients that have decided to write and have not done so, each with the number of that
     /// write.
     pub fn about_to_write(&self) -> impl Iterator<Item = (ClientId, u32)> {
-        self.setup
-            .clients()
+        self.setup()
+            .client_ids()
             .zip(&self.clients)
             .filter_map(|(id, client)| Some((id, client.pending_write()?)))
     }
@@ -130,7 +128,7 @@ impl World {
     pub fn activity(&self) -> Activity {
         let is_concerned = |id: &ClientId| self.may_concern(|node| node == Node::Client(*id));
         Activity {
-            clients: self.setup.clients().filter(is_concerned).collect(),
+            clients: self.setup().client_ids().filter(is_concerned).collect(),
             service: self.may_concern(is_server),
             storage: self.may_concern(|node| node == Node::Storage),
         }
@@ -157,7 +155,7 @@ impl World {
 
     /// If the workload repeats, the time of a fault also decides when the run ends.
     fn repeats(&self) -> bool {
-        self.setup.params().workload != Workload::Update
+        self.setup().workload.kind().repeats()
     }
 
     fn onset_before_step(&self, fault: &Fault, timing: Timing, since: Activity) -> Onset {
@@ -169,9 +167,7 @@ impl World {
             (Timing::Any, _) => Onset::Distinct,
             (_, Target::Client(id)) if self.is_done(id) => Onset::Impossible,
             // The server notices a crash or a cut by itself, so the exact time matters.
-            (Timing::Death, _) | (_, Target::Connection(..))
-                if !self.setup.params().has_lease() =>
-            {
+            (Timing::Death, _) | (_, Target::Connection(..)) if !self.profile().has_lease() => {
                 Onset::Distinct
             }
             (Timing::Freeze, Target::Client(id)) => {
@@ -189,9 +185,7 @@ impl World {
                 Route::FromService(_) => later_unless(self.may_concern(is_server)),
             },
             // A write that arrives may be late because of the jump.
-            (Timing::Clock, Target::Server(_))
-                if self.setup.params().clock == ClockSetting::Step =>
-            {
+            (Timing::Clock, Target::Server(_)) if self.setup().slew.is_none() => {
                 earlier_unless(since.service || since.storage)
             }
             (Timing::Freeze | Timing::Death | Timing::Traffic | Timing::Clock, _) => {

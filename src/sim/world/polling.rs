@@ -25,13 +25,12 @@ impl World {
 
     /// Whether a waiter can find a key over before the others do.
     fn has_skewed_clocks(&self) -> bool {
-        self.setup.params().goes_by_client_clocks()
-            && self.clients.iter().any(|it| it.has_set_clock())
+        self.profile().goes_by_client_clocks() && self.clients.iter().any(|it| it.has_set_clock())
     }
 
     fn futile_until(&self, id: ClientId) -> Option<Time> {
         let polls = |id: ClientId| self.clients[id.index()].polls();
-        let since = self.setup.params().start_of(id).max(self.faults.last.unwrap_or_default());
+        let since = self.setup().clients[id].start.max(self.faults.last.unwrap_or_default());
         if self.now < since + MARGIN
             || !polls(id)
             || self.has_skewed_clocks()

@@ -1,7 +1,7 @@
 //! What readers say about their system.
 
 use crate::sim::choice::choices;
-use crate::sim::{ServiceKind, Workload};
+use crate::sim::{ServiceKind, WorkloadKind};
 
 choices! {
     /// What happens if two clients work at once.
@@ -102,10 +102,10 @@ impl Have {
 
 impl Target {
     /// Where a workload most likely writes. No receiver of an e-mail checks a token or a version.
-    pub fn of(workload: Workload) -> Target {
+    pub fn of(workload: WorkloadKind) -> Target {
         match workload {
-            Workload::Update | Workload::Leader => Target::Sql,
-            Workload::Cron => Target::Other,
+            WorkloadKind::Update | WorkloadKind::Leader => Target::Sql,
+            WorkloadKind::Cron => Target::Other,
         }
     }
 

@@ -1,8 +1,8 @@
 //! The runs that can be compared with a run.
 
-use crate::link::{Query, View};
+use crate::link::{Params, Query, View};
 use crate::show::words::{policy_name, service_name};
-use crate::sim::{Params, Policy, ServiceKind};
+use crate::sim::{Policy, ServiceKind};
 
 /// What a run is compared with.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -28,7 +28,7 @@ impl Against {
 
     /// The query that shows it below the run.
     pub fn beside(self, query: &Query, before: Option<Params>) -> Query {
-        let params = *query.setup().params();
+        let params = query.params.settled();
         let other = match self {
             Against::Check => Params { storage: other_check(&params), ..params },
             Against::Service(service) => Params { service, ..params },
@@ -55,7 +55,7 @@ impl Against {
 
 /// The same with another check, in words that follow "the same".
 pub fn check_name(query: &Query) -> String {
-    match other_check(query.setup().params()) {
+    match other_check(&query.params.settled()) {
         Policy::Any => "without a check".into(),
         check => format!("with {}", policy_name(check)),
     }
@@ -93,7 +93,7 @@ fn beside(query: &Query, params: Params) -> Query {
 pub fn swapped(query: &Query) -> Option<Query> {
     let other = query.other()?;
     let mut swapped = Query { view: View { compare: None, ..query.view }, ..other };
-    swapped.put_beside(*query.setup().params());
+    swapped.put_beside(query.params.settled());
     Some(swapped)
 }
 

@@ -2,15 +2,15 @@
 
 use std::ops::RangeInclusive;
 
+use crate::link::{Params, ranges};
 use crate::sim::{
-    Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Params, Setup, Time,
-    World, limits,
+    Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Time, World,
 };
 
 /// A run and its faults.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FaultTimes {
-    setup: Setup,
+    params: Params,
     /// The faults, and when each of them begins, if it does.
     faults: Vec<(Fault, Option<Time>)>,
     /// The faults that a reader can choose from.
@@ -21,13 +21,13 @@ pub struct FaultTimes {
 
 impl FaultTimes {
     /// Runs a setup and notes when each of its faults begins.
-    pub fn of(setup: Setup) -> FaultTimes {
-        let faults = setup.faults();
+    pub fn of(params: Params) -> FaultTimes {
+        let faults = params.setup().faults;
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
-        let mut world = World::new(setup);
+        let mut world = World::new(params.setup());
         while world.step(&mut look) {}
         let faults = faults.iter().copied().zip(look.begins).collect();
-        FaultTimes { setup, faults, offered: all_possible(&setup), most: FaultList::MOST }
+        FaultTimes { params, faults, offered: all_possible(&params), most: FaultList::MOST }
     }
 
     /// The same, but a reader can add only some kinds of faults, up to a number.
@@ -38,8 +38,8 @@ impl FaultTimes {
     }
 
     /// The run.
-    pub fn setup(&self) -> &Setup {
-        &self.setup
+    pub fn setup(&self) -> &Params {
+        &self.params
     }
 
     /// Its faults, as a custom run lists them.
@@ -55,22 +55,22 @@ impl FaultTimes {
     /// The custom run with one more fault. `None`: the fault is not possible, or there is no room
     /// for it.
     pub fn with(&self, fault: Fault) -> Option<Params> {
-        let params = self.setup.as_custom();
+        let params = self.params.as_custom();
         let fits =
-            self.faults.len() < self.most && limits::allow(&fault) && params.has_place_for(&fault);
+            self.faults.len() < self.most && ranges::allow(&fault) && params.has_place_for(&fault);
         Some(Params { faults: params.faults.with(fault).filter(|_| fits)?, ..params })
     }
 
     /// The custom run without one of the faults.
     pub fn without(&self, place: usize) -> Params {
-        let mut params = self.setup.as_custom();
+        let mut params = self.params.as_custom();
         params.faults = params.faults.filter_map(|index, fault| (index != place).then_some(fault));
         params
     }
 
     /// The custom run with one of the faults replaced.
     pub fn replaced(&self, place: usize, by: Fault) -> Params {
-        let mut params = self.setup.as_custom();
+        let mut params = self.params.as_custom();
         params.faults =
             params.faults.filter_map(|index, fault| Some(if index == place { by } else { fault }));
         params
@@ -79,14 +79,14 @@ impl FaultTimes {
 
 /// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
 /// effect.
-fn all_possible(setup: &Setup) -> Vec<Fault> {
-    let (second, params) = (Duration::from_secs(1), setup.params());
+fn all_possible(given: &Params) -> Vec<Fault> {
+    let (second, params) = (Duration::from_secs(1), given);
     let mut faults = Vec::new();
     for &kind in FaultKind::ALL {
-        for target in setup.targets(kind) {
+        for target in given.setup().targets(kind) {
             faults.extend(kind.rules().extents.iter().map(|&extent| {
                 let amount = match extent {
-                    Extent::By(_) => params.finite_lease() + second,
+                    Extent::By(_) => params.profile().finite_lease() + second,
                     _ => params.pause.max(second),
                 };
                 Fault::new(kind, target, extent.with_amount(amount))

@@ -1,10 +1,9 @@
 //! A fault as a sentence with words that can be changed.
 
 use super::fault_times::FaultTimes;
+use crate::link::Params;
 use crate::show::words::fault_choice;
-use crate::sim::{
-    Anchor, ClientId, Duration, Extent, Fault, Node, Params, Setup, Start, Target, Time,
-};
+use crate::sim::{Anchor, ClientId, Duration, Extent, Fault, Node, Start, Target, Time};
 
 /// How long a new fault lasts.
 const ADDED: Duration = Duration::from_secs(4);
@@ -60,7 +59,7 @@ pub fn beginnings(times: &FaultTimes, place: usize) -> Vec<(Option<Anchor>, Stri
         let words = match anchor {
             Anchor::Acquired => format!("as soon as {client} has the lock"),
             Anchor::Work => format!("right after {client} has read"),
-            Anchor::Checked if !times.setup().job(client).check => return None,
+            Anchor::Checked if !times.setup().setup().clients[client].checks_lease => return None,
             Anchor::Checked => format!("right after {client} checks its lease"),
             Anchor::Write => format!("just before {client} writes"),
         };
@@ -78,10 +77,12 @@ fn anchored_to(fault: &Fault) -> ClientId {
 }
 
 /// The name of a client or a server, for the beginning of a sentence.
-pub fn victim_name(who: Node, setup: &Setup) -> String {
+pub fn victim_name(who: Node, params: &Params) -> String {
     match who {
         Node::Client(client) => client.to_string(),
-        Node::Server(server) if setup.servers() > 1 => format!("Server {}", server.number()),
+        Node::Server(server) if params.setup().servers() > 1 => {
+            format!("Server {}", server.number())
+        }
         Node::Server(_) => "The lock service".into(),
         Node::Storage => "The storage".into(),
     }
@@ -116,9 +117,9 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
 /// The run with one word of a fault changed. A beginning that is tied to a point of a client's job
 /// stays tied to it, unless the reader changes the time or the victim.
 pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
-    let (setup, now) = (times.setup(), sentence(times, place));
+    let (params, now) = (times.setup(), sentence(times, place));
     let Some((&(fault, _), now)) = times.begun().nth(place).zip(now) else {
-        return *setup.params();
+        return *params;
     };
     let free = Start::At(now.at.unwrap_or(Time::ZERO));
     let as_long = |new: &Fault| now.extent.amount().map_or(*new, |it| new.with_amount(it));
@@ -148,9 +149,9 @@ pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
 
 /// The fault to add when a reader presses somebody's row in the picture, and the words for it.
 pub fn pressed(times: &FaultTimes, who: Node, at: Time) -> Option<(Fault, String)> {
-    let setup = times.setup();
+    let params = times.setup();
     let fault = offered(who, times).first()?.with_amount(ADDED).starting(Start::At(at));
-    let says = format!("{} {} at", victim_name(who, setup), fault_choice(&fault));
+    let says = format!("{} {} at", victim_name(who, params), fault_choice(&fault));
     times.with(fault).map(|_| (fault, says))
 }
 

@@ -6,8 +6,8 @@ use lock_simulator::conformance::clients::{
     Action, Case, Measurement, Prediction, Timeline, tolerance,
 };
 use lock_simulator::explore::limits::{Limit, NoLimit, Report};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, FaultKind, Setup, Start, Workload};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{Duration, FaultKind, Start, WorkloadKind};
 
 use crate::support::{at, millis, seconds};
 
@@ -15,10 +15,10 @@ pub fn cases() -> Vec<Case> {
     serde_json::from_str(include_str!("../../../conformance/clients.json")).expect("it is in order")
 }
 
-fn setup(link: &str) -> Setup {
+fn setup(link: &str) -> Params {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
-    query.setup()
+    query.params.settled()
 }
 
 fn covers(limit: Limit, length: Duration) -> bool {
@@ -60,10 +60,10 @@ fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() 
 #[test]
 fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
     for case in cases() {
-        let setup = setup(&case.query);
-        let Some(fault) = setup.faults().first().copied() else { continue };
+        let params = setup(&case.query);
+        let Some(fault) = params.setup().faults.first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
-        let limits = std::cell::LazyCell::new(|| Report::of(&setup).own);
+        let limits = std::cell::LazyCell::new(|| Report::of(&params).own);
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
             let next = real.time(('B', Action::Acquires));
             let is_kept = real.time(('A', Action::Quits)).is_none()
@@ -72,7 +72,7 @@ fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
             let holds = match fault.kind {
                 FaultKind::Crash | FaultKind::Stop | FaultKind::Partition => {
                     let wait = at(next.unwrap_or(case.seconds * 1_000)).since(start);
-                    covers(limits.takeover, wait.saturating_sub(tolerance(setup.params().workload)))
+                    covers(limits.takeover, wait.saturating_sub(tolerance(params.workload)))
                 }
                 FaultKind::Pause => is_kept || !covers(limits.freeze, length),
                 FaultKind::Outage => is_kept || !covers(limits.outage, length),
@@ -95,9 +95,9 @@ fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
         ("service=zookeeper&lease=10", 11_700),
         ("service=redis&lease=3", 3_300),
     ] {
-        let setup = setup(link);
-        let wait = millis(takeover).saturating_sub(tolerance(setup.params().workload));
-        assert!(covers(Report::of(&setup).own.takeover, wait), "{link}");
+        let params = setup(link);
+        let wait = millis(takeover).saturating_sub(tolerance(params.workload));
+        assert!(covers(Report::of(&params).own.takeover, wait), "{link}");
     }
     assert!(!covers(Report::of(&setup(kubernetes)).own.outage, seconds(11)));
 }
@@ -108,7 +108,7 @@ fn a_run_differs_if_something_is_early_or_late_or_missing_or_added() {
     let model = Prediction::of(&setup(link), 5);
     let agrees = |rest: &[_]| {
         let log = [&[(0, ('A', Action::Acquires))], rest].concat();
-        let timeline = Ok(Timeline::of(Workload::Update, log));
+        let timeline = Ok(Timeline::of(WorkloadKind::Update, log));
         model.agrees_with(&Measurement {
             date: String::new(),
             programs: String::new(),

@@ -99,7 +99,7 @@ fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away()
 #[test]
 fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
     let attack = grade("exercise=6").attack.expect("it is beaten");
-    assert!(Outcome::of(Query::from(attack).setup()).lost_updates > 0);
+    assert!(Outcome::of((attack).settled().setup()).lost_updates > 0);
     for lease in 2..=25 {
         let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
         let trace = run(grade.attack.expect("it is attacked"));

@@ -2,19 +2,24 @@
 
 use lock_simulator::diagnosis::{diagnose, suspects, without};
 use lock_simulator::sim::{
-    EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, Workload,
+    EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind,
 };
 
-use crate::support::{any_setups, link, linked, sample};
+use crate::support::{Played, any_setups, link, linked, run, sample};
 
 fn causes(link: &str) -> Vec<String> {
     let trace = linked(link);
-    diagnose(&trace).causes().iter().map(|cause| cause.print(&trace.setup)).collect()
+    diagnose(&trace.params, &trace)
+        .causes()
+        .iter()
+        .map(|cause| cause.print(&trace.params))
+        .collect()
 }
 
 #[test]
 fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes() {
-    for Trace { setup, events, outcome, .. } in sample(any_setups()).take(1_000).map(Trace::of) {
+    for Played { params, trace } in sample(any_setups()).take(1_000).map(run) {
+        let Trace { events, outcome, .. } = trace;
         let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
         let died = |client| {
             events.iter().any(|it| {
@@ -23,21 +28,22 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
             })
         };
         // A standby, and a client that skips a job, need no turn.
-        if setup.params().workload == Workload::Update
-            && setup.clients().any(|client| !got(client) && !died(client))
+        if params.workload == WorkloadKind::Update
+            && params.setup().client_ids().any(|client| !got(client) && !died(client))
             || outcome.accepted == 0
         {
-            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", link(&setup));
+            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", link(&params));
         }
     }
 }
 
 #[test]
 fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
-    for setup in sample(any_setups()).take(3_000) {
-        let (diagnosis, link) = (diagnose(&Trace::of(setup)), link(&setup));
-        let stays =
-            |harm: Property, causes: &[_]| harm.is_in(&Outcome::of(without(&setup, causes)));
+    for params in sample(any_setups()).take(3_000) {
+        let (diagnosis, link) = (diagnose(&params, &run(params)), link(&params));
+        let stays = |harm: Property, causes: &[_]| {
+            harm.is_in(&Outcome::of(without(&params, causes).setup()))
+        };
         for finding in &diagnosis.findings {
             assert!(!stays(finding.harm, &finding.causes), "{link}");
             assert!(!stays(finding.harm, &diagnosis.causes()), "{link}");
@@ -56,16 +62,16 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
             assert!(stays(worst.harm, &fewer), "{link}");
         }
         if worst.causes.len() > 1 {
-            assert!(suspects(&setup).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
+            assert!(suspects(&params).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
         }
     }
 }
 
 #[test]
 fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
-    for setup in sample(any_setups()).take(10_000) {
-        let outcome = Outcome::of(setup);
-        assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&setup));
+    for params in sample(any_setups()).take(10_000) {
+        let outcome = Outcome::of(params.setup());
+        assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&params));
     }
 }
 
@@ -92,9 +98,12 @@ fn each_harm_has_causes_of_its_own() {
 #[test]
 fn without_all_suspects_every_usual_run_is_safe() {
     for &service in ServiceKind::ALL {
-        let setup =
-            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).setup;
-        assert_eq!(Outcome::of(without(&setup, &suspects(&setup))).class(), OutcomeClass::Safe);
+        let params =
+            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).params;
+        assert_eq!(
+            Outcome::of(without(&params, &suspects(&params)).setup()).class(),
+            OutcomeClass::Safe
+        );
     }
 }
 

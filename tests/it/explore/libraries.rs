@@ -1,9 +1,9 @@
 //! Settings and advice in the words of a library.
 
 use lock_simulator::explore::limits::Report;
-use lock_simulator::link::Query;
 use lock_simulator::link::library::{LIBRARIES, Library, refusal};
-use lock_simulator::sim::{OutcomeClass, Params};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::OutcomeClass;
 
 use crate::support::{linked, run, seconds};
 
@@ -14,7 +14,7 @@ fn query(link: &str) -> Query {
 }
 
 fn report(query: &Query) -> Report {
-    Report::with_library(&query.setup(), query.library())
+    Report::with_library(&query.params.settled(), query.library())
 }
 
 fn advised(link: &str) -> Params {
@@ -65,7 +65,7 @@ fn settings_that_a_library_refuses_stay_and_get_its_rule_and_the_advice_keeps_th
     ] {
         assert_eq!(query(link).print(), link);
         assert!(
-            refusal(query(link).setup().params()).is_some_and(|it| it.contains(rule)),
+            refusal(&query(link).params.settled()).is_some_and(|it| it.contains(rule)),
             "{link}"
         );
         assert_eq!(refusal(&advised(link)), None, "{link}");

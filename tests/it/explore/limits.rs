@@ -2,20 +2,20 @@
 
 use lock_simulator::explore::limits::{Limit, Loss, NoLimit, Report};
 use lock_simulator::explore::search::{Bounds, Search};
-use lock_simulator::link::Query;
 use lock_simulator::link::library::refusal;
+use lock_simulator::link::{Params, Starts};
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultKind, FaultList, OutcomeClass, Params,
-    Property, ServiceKind, Setup, Skip, Start, Starts, Time, Trace, Workload, World,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutcomeClass, Property,
+    ServiceKind, Skip, Start, Time, WorkloadKind, World,
 };
 use proptest::prelude::any;
 
 use crate::support::{
-    A, B, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
+    A, B, Played, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
 };
 
 fn report(link: &str) -> Report {
-    Report::of(&linked(link).setup)
+    Report::of(&linked(link).params)
 }
 
 /// The answers for the reader's lease.
@@ -25,16 +25,16 @@ fn answers(link: &str) -> [String; 4] {
 }
 
 /// Random locks, and rare ones whose limits were once too generous.
-fn locks() -> impl Iterator<Item = Setup> {
+fn locks() -> impl Iterator<Item = Params> {
     let rare = [
         "renew=work&check=on&obey=on&latency=276&jitter=21",
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
         "lease=120&renew=off&latency=2420&jitter=3931",
     ];
-    sample(any_setups()).take(400).chain(rare.map(|link| linked(link).setup))
+    sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
 }
 
-pub(super) fn costs_the_lock(trace: &Trace) -> bool {
+pub(super) fn costs_the_lock(trace: &Played) -> bool {
     // The limits are about one turn with the lock, up to the end of its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
@@ -44,13 +44,13 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
         // A candidate that freezes after its read has no lock to lose.
         EventKind::Refused { .. } | EventKind::Skipped { why: Skip::Refused, .. }
-            if trace.setup.params().is_timed_by_waiters() =>
+            if trace.params.profile().is_timed_by_waiters() =>
         {
             false
         }
         // From then on, a waiter with the right timing takes over.
         EventKind::PromiseOver => {
-            event.client() == Some(A) && trace.setup.params().is_timed_by_waiters()
+            event.client() == Some(A) && trace.params.profile().is_timed_by_waiters()
         }
         EventKind::GaveUp { .. }
         | EventKind::LearnedLoss { .. }
@@ -63,11 +63,15 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
 }
 
 /// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
-fn with_fault(setup: &Setup, fault: Fault, runs: usize) -> impl Iterator<Item = (Time, Trace)> {
-    let lock = Params { clients: 2, ..setup.as_custom() };
+fn with_fault(params: &Params, fault: Fault, runs: usize) -> impl Iterator<Item = (Time, Played)> {
+    let lock = Params { clients: 2, ..params.as_custom() };
     let message = lock.latency + lock.jitter;
-    let term = if lock.workload == Workload::Leader { lock.finite_lease() } else { Duration::ZERO };
-    let busy = setup.job(A).work + term + message * 6;
+    let term = if lock.workload == WorkloadKind::Leader {
+        lock.profile().finite_lease()
+    } else {
+        Duration::ZERO
+    };
+    let busy = params.setup().clients[A].work + term + message * 6;
     sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
         move |(seed, offset, into)| {
             let at = Time::from_micros(into + 1) + millis(offset);
@@ -88,27 +92,27 @@ pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
     }
 }
 
-fn assert_survives_freeze(setup: &Setup, length: Duration, runs: usize) {
-    for (_, trace) in with_fault(setup, Fault::pause(A, length), runs) {
-        assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+fn assert_survives_freeze(params: &Params, length: Duration, runs: usize) {
+    for (_, trace) in with_fault(params, Fault::pause(A, length), runs) {
+        assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
     }
 }
 
-fn assert_survives_outage(setup: &Setup, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(setup, Fault::outage(length), runs) {
+fn assert_survives_outage(params: &Params, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(params, Fault::outage(length), runs) {
         let own = |is: fn(EventKind) -> bool| {
             trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
         };
         let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
             .is_some_and(|got| trace.events[got].at < at);
-        trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
-        assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.setup));
+        trace.trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
+        assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.params));
     }
 }
 
-fn assert_takes_over(setup: &Setup, longest: Duration, runs: usize) {
-    for (at, trace) in with_fault(setup, Fault::crash(A), runs) {
-        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.setup));
+fn assert_takes_over(params: &Params, longest: Duration, runs: usize) {
+    for (at, trace) in with_fault(params, Fault::crash(A), runs) {
+        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.params));
     }
 }
 
@@ -150,18 +154,16 @@ fn where_no_lease_fits_renewal_is_offered() {
 
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
-    for setup in locks() {
-        let report = Report::of(&setup);
-        let own = report.own.freeze.length.map(|longest| (setup, longest));
-        let advised = report
-            .advice
-            .map(|it| (Query::from(it.applied(*setup.params())).setup(), report.freeze));
-        for (setup, length) in own
+    for params in locks() {
+        let report = Report::of(&params);
+        let own = report.own.freeze.length.map(|longest| (params, longest));
+        let advised = report.advice.map(|it| ((it.applied(params)).settled(), report.freeze));
+        for (params, length) in own
             .into_iter()
             .chain(advised)
-            .flat_map(|(setup, length)| [(setup, length), (setup, length * 9 / 10)])
+            .flat_map(|(params, length)| [(params, length), (params, length * 9 / 10)])
         {
-            assert_survives_freeze(&setup, length, 25);
+            assert_survives_freeze(&params, length, 25);
         }
     }
 }
@@ -169,22 +171,21 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
     let mut tried = 0;
-    for setup in search_bases().take(150) {
-        let Ok(length) = Report::of(&setup).own.freeze.length else { continue };
-        let gap = millis(1) + setup.params().jitter;
+    for params in search_bases().take(150) {
+        let Ok(length) = Report::of(&params).own.freeze.length else { continue };
+        let gap = millis(1) + params.jitter;
         for second in [B, A] {
             let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
-            let lock =
-                Params { clients: 2, starts, faults: FaultList::default(), ..*setup.params() };
-            let mut world = World::new(run(lock).setup);
+            let lock = Params { clients: 2, starts, faults: FaultList::default(), ..params };
+            let mut world = World::new(run(lock).params.setup());
             while let Some(at) = world.next_at() {
                 let freeze = Fault::pause(A, length).starting(Start::At(at));
                 let mut trace = run(Params { faults: [freeze].into(), ..lock });
                 // A waiter that is turned away has no lock to lose.
                 let is_refusal =
                     |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
-                trace.events.retain(|event| second == B || !is_refusal(event.kind));
-                assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+                trace.trace.events.retain(|event| second == B || !is_refusal(event.kind));
+                assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
                 tried += 1;
                 while world.next_at() == Some(at) && world.step(&mut ()) {}
             }
@@ -195,26 +196,26 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
 
 #[test]
 fn no_wait_after_a_crash_is_longer_than_its_limit() {
-    for setup in locks() {
-        let limits = Report::of(&setup).own;
+    for params in locks() {
+        let limits = Report::of(&params).own;
         let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
-        assert_takes_over(&setup, longest, 25);
+        assert_takes_over(&params, longest, 25);
     }
 }
 
 #[test]
 fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
-    for setup in sample(any_setups()).take(600) {
-        let (report, link) = (Report::of(&setup), link(&setup));
+    for params in sample(any_setups()).take(600) {
+        let (report, link) = (Report::of(&params), link(&params));
         let is_met = report.is_met_by(&report.own);
         let fits = |limits| report.is_met_by(limits);
         assert!(report.fitting.as_ref().is_none_or(fits), "{link}");
         let Report { freeze, own, lease, advice, .. } = report;
-        let advised = advice.map(|it| it.applied(*setup.params()));
+        let advised = advice.map(|it| it.applied(params));
         assert_eq!(advised.as_ref().and_then(refusal), None, "{link}");
-        if !setup.params().has_lease() {
+        if !params.profile().has_lease() {
             assert!(lease.length.is_err(), "{link}");
-        } else if is_met && refusal(setup.params()).is_none() {
+        } else if is_met && refusal(&params).is_none() {
             // Only the minimum hold can make the lease longer than one that fits.
             let enough = own.lease.max(advised.map_or(Duration::ZERO, |it| it.hold));
             assert!(lease.length.is_ok_and(|it| it <= enough.round_up(seconds(1))), "{link}");
@@ -228,7 +229,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
         assert!(
             // A second e-mail needs no lost lock: a late timer is enough.
             !(own.survives(freeze)
-                && setup.params().workload != Workload::Cron
+                && params.workload != WorkloadKind::Cron
                 && matches!(own.loss, Loss::ByOwnFreeze(_) | Loss::WithoutFault(_))),
             "{link}"
         );
@@ -236,7 +237,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
         if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
             assert!(!costs_the_lock(&run(witness)), "{link}");
             let faults = [fault.with_amount(length + millis(1))].into();
-            let has_margin = !setup.params().jitter.is_zero();
+            let has_margin = !params.jitter.is_zero();
             assert!(has_margin || costs_the_lock(&run(Params { faults, ..witness })), "{link}");
         }
     }
@@ -244,9 +245,9 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
-    for setup in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
-        let bounds = Bounds::usual(Property::worst(setup.params().workload));
-        assert_eq!(Search::new(&setup, bounds).finish().query(), None);
+    for params in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
+        let bounds = Bounds::usual(Property::worst(params.workload));
+        assert_eq!(Search::new(&params, bounds).finish().query(), None);
     }
 }
 
@@ -257,15 +258,15 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-    let random = search_bases().filter(|it| it.faults().is_empty()).take(150);
-    for setup in once_wrong.map(|link| linked(link).setup).into_iter().chain(random) {
+    let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(150);
+    for params in once_wrong.map(|link| linked(link).params).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
-        if let Some(found) = Search::new(&setup, bounds).finish().counterexample {
+        if let Some(found) = Search::new(&params, bounds).finish().counterexample {
             let length = found.faults.iter().next().map(|fault| fault.length());
             assert!(
-                !Report::of(&setup).own.survives(length.unwrap_or_default()),
+                !Report::of(&params).own.survives(length.unwrap_or_default()),
                 "{}",
-                link(&run(found).setup)
+                link(&run(found).params)
             );
         }
     }
@@ -292,9 +293,9 @@ fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
 
 #[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
-    for setup in locks() {
-        if let Some(length) = tried_length(Report::of(&setup).own.outage) {
-            assert_survives_outage(&setup, length, 25);
+    for params in locks() {
+        if let Some(length) = tried_length(Report::of(&params).own.outage) {
+            assert_survives_outage(&params, length, 25);
         }
     }
 }
@@ -315,11 +316,11 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
     for service in ServiceKind::WORDS {
         for workload in ["update", "cron"] {
             let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
-            let setup = linked(&lock).setup;
-            let limits = Report::of(&setup).own;
-            assert_survives_freeze(&setup, tried_length(limits.freeze).expect(&lock), 1_000);
-            assert_survives_outage(&setup, tried_length(limits.outage).expect(&lock), 1_000);
-            assert_takes_over(&setup, limits.takeover.length.expect(&lock), 1_000);
+            let params = linked(&lock).params;
+            let limits = Report::of(&params).own;
+            assert_survives_freeze(&params, tried_length(limits.freeze).expect(&lock), 1_000);
+            assert_survives_outage(&params, tried_length(limits.outage).expect(&lock), 1_000);
+            assert_takes_over(&params, limits.takeover.length.expect(&lock), 1_000);
         }
     }
 }

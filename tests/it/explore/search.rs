@@ -2,10 +2,8 @@
 
 use crate::support::{seconds, services_and_policies, with_tokens};
 use lock_simulator::explore::search::{Bounds, Findings, Kinds, Scope, Search, SearchProgress};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{
-    Duration, Outcome, Params, Policy, Property, Renewal, ServiceKind, Setup,
-};
+use lock_simulator::link::{Params, Query, Renewal};
+use lock_simulator::sim::{Duration, Outcome, Policy, Property, ServiceKind};
 
 fn bounds(text: &str) -> Bounds {
     Bounds::read(text).expect("the test's bounds are possible")
@@ -16,8 +14,8 @@ fn kinds(words: &str) -> Kinds {
 }
 
 fn search(params: Params, bounds: Bounds) -> Findings {
-    let setup = Setup::new(params).expect("the test's setup is possible");
-    Search::new(&setup, bounds).finish()
+    let given = params.checked().expect("the test's setup is possible");
+    Search::new(&given, bounds).finish()
 }
 
 /// The same setup with fewer steps, so that a search through it is quick.
@@ -43,7 +41,8 @@ fn without_fencing_one_fault_is_enough_with_every_service() {
     for service in ServiceKind::ALL.iter().copied() {
         let params = Params { service, ..Params::default() };
         // Without a lease no write is late, but an update is lost all the same.
-        let bounds = bounds(if params.has_lease() { "overwritten" } else { "lost-update" });
+        let bounds =
+            bounds(if params.profile().has_lease() { "overwritten" } else { "lost-update" });
         let found = search(params, bounds);
         let run = found.counterexample.expect("there is such a run");
         assert_eq!(run.faults.len(), 1, "{service:?}");
@@ -91,15 +90,15 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
         let times = TIMES.iter().take(if kind == "cut" { 4 } else { TIMES.len() });
         for times in times {
             let link = format!("{service}&scenario={scenario}&{times}");
-            let setup = Setup::new(linked(&link)).expect("it is possible");
+            let params = (linked(&link)).checked().expect("it is possible");
             // With Redlock, some scenarios have more than one fault.
-            if setup.faults().len() > 1 {
+            if params.setup().faults.len() > 1 {
                 continue;
             }
-            let outcome = Outcome::of(setup);
+            let outcome = Outcome::of(params.setup());
             for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
                 let mut search = Search::new(
-                    &setup,
+                    &params,
                     Bounds { property: bad, max_faults: 1, kinds: kinds(kind) },
                 );
                 while search.advance(100)
@@ -171,7 +170,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
     assert!(!replayed(run).lease_overlap.is_zero());
     let delayed = linked(&[cut, "&restart=delayed"].concat());
     assert_eq!(search(delayed, wanted).counterexample, None);
-    let told = Scope::new(&Setup::new(delayed).expect("it is possible"), wanted).in_words();
+    let told = Scope::new(&delayed.checked().expect("it is possible"), wanted).in_words();
     assert!(told.contains("A server is down for 6 seconds."), "{told}");
 }
 
@@ -196,9 +195,9 @@ fn only_one_client_may_rely_on_the_lock_unless_a_server_forgets_or_a_clock_is_wr
 #[test]
 fn no_service_loses_data_because_of_one_message() {
     for service in ServiceKind::ALL.iter().copied() {
-        let setup = Setup::new(Params { service, ..Params::default() }).expect("a possible run");
+        let params = Params { service, ..Params::default() }.checked().expect("a possible run");
         for bad in ["double:1:lose", "overwritten:1:lose"] {
-            let found = Search::new(&setup, bounds(bad)).finish();
+            let found = Search::new(&params, bounds(bad)).finish();
             assert!(found.runs > 10, "{service:?}: {}", found.runs);
             assert_eq!(found.counterexample, None, "{service:?}, {bad}");
         }
@@ -249,9 +248,9 @@ fn a_search_leaves_out_the_faults_of_a_scenario_and_keeps_its_job() {
 
 #[test]
 fn a_search_in_slices_finds_the_same_as_one_in_a_piece() {
-    let setup = Setup::default();
-    let whole = Search::new(&setup, bounds("overwritten")).finish();
-    let mut search = Search::new(&setup, bounds("overwritten"));
+    let params = Params::default();
+    let whole = Search::new(&params, bounds("overwritten")).finish();
+    let mut search = Search::new(&params, bounds("overwritten"));
     let mut last = 0.0;
     while search.advance(100) {
         let progress = search.progress();
@@ -264,9 +263,9 @@ fn a_search_in_slices_finds_the_same_as_one_in_a_piece() {
 
 #[test]
 fn progress_rises_all_the_way_and_is_not_far_ahead_of_the_work() {
-    let setup = Setup::new(linked("storage=fencing")).expect("it is possible");
-    let all = Search::new(&setup, bounds("overwritten:1")).finish().states;
-    let mut search = Search::new(&setup, bounds("overwritten:1"));
+    let params = (linked("storage=fencing")).checked().expect("it is possible");
+    let all = Search::new(&params, bounds("overwritten:1")).finish().states;
+    let mut search = Search::new(&params, bounds("overwritten:1"));
     let (mut last, mut at_a_third) = (0.0, None);
     while search.advance(20) {
         let SearchProgress { faults, part, .. } = search.progress();
@@ -305,7 +304,7 @@ fn bounds_are_written_as_they_are_read() {
 }
 
 fn told(link: &str, text: &str) -> String {
-    Scope::new(&Setup::new(linked(link)).expect(link), bounds(text)).in_words()
+    Scope::new(&linked(link).checked().expect(link), bounds(text)).in_words()
 }
 
 #[test]
@@ -400,18 +399,18 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
     ] {
         let list = vec!["pause:B:0:0.1"; own].join(",");
         let link = format!("scenario=custom&storage=fencing&faults={list}");
-        let setup = Setup::new(linked(&link)).expect("it is possible");
+        let params = (linked(&link)).checked().expect("it is possible");
         let wanted = bounds("late:4:delay");
-        let search = Search::new(&setup, wanted);
+        let search = Search::new(&params, wanted);
         assert_eq!(search.bounds().max_faults, most);
         assert!(
-            Scope::new(&setup, wanted).in_words().starts_with(words),
+            Scope::new(&params, wanted).in_words().starts_with(words),
             "{}",
-            Scope::new(&setup, wanted).in_words()
+            Scope::new(&params, wanted).in_words()
         );
         assert_eq!(
-            Scope::new(&setup, search.bounds()).in_words(),
-            Scope::new(&setup, wanted).in_words()
+            Scope::new(&params, search.bounds()).in_words(),
+            Scope::new(&params, wanted).in_words()
         );
     }
 }

@@ -3,17 +3,14 @@
 use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{A, any_setups, link, linked, sample, search_bases};
 use lock_simulator::explore::search::{Bounds, Kinds, Scope, Search, SearchAnswer, base};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{
-    Anchor, Duration, EventKind, Fault, FaultKind, Outcome, Params, Property, Setup, Start, Trace,
-    World,
-};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
 
 /// A run with few steps.
 fn small(link: &str) -> Params {
     let (query, notices) = Query::parse(&format!("scenario=custom&{link}"));
     assert_eq!(notices, [], "{link}");
-    *query.setup().params()
+    query.params.settled()
 }
 
 /// Asserts that a search finds the smallest bad run, or none, just as trying all schedules does.
@@ -23,13 +20,13 @@ fn assert_agree(link: &str, kinds: Kinds, most: u8) {
 
 fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
     let link = Query::from(base).print();
-    let setup = Setup::new(base).expect("the base is possible");
+    let given = base.checked().expect("the base is possible");
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
     for bad in Property::SEARCHABLE.iter().copied() {
         let bounds = Bounds { property: bad, max_faults: most, kinds };
-        let found = Search::new(&setup, bounds).finish();
+        let found = Search::new(&given, bounds).finish();
         let smallest = found.counterexample.map(|params| {
-            let outcome = Outcome::of(Setup::new(params).expect("what is found can be run"));
+            let outcome = Outcome::of(params.checked().expect("what is found can be run").setup());
             assert!(bad.is_in(&outcome), "{link} {}: it does not go wrong", bounds.print());
             let added = params.faults.len() - base.faults.len();
             (added, size(params, added).expect("what was added begins"))
@@ -111,40 +108,40 @@ fn a_search_counts_as_many_schedules_as_there_are() {
         "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
     ] {
         let base = small(link);
-        let setup = Setup::new(base).expect("the base is possible");
+        let params = base.checked().expect("the base is possible");
         let kinds = Kinds::read("crash.jump.restart.failover", '.').expect("these are kinds");
         let bounds = Bounds { property: Property::LateWrite, max_faults: 1, kinds };
         let is_write = |kind: &EventKind| {
             matches!(kind, EventKind::WriteAccepted { .. } | EventKind::WriteRejected { .. })
         };
-        let trace = Trace::of(setup);
+        let trace = Trace::of(params.setup());
         let last = trace.events.iter().rfind(|event| is_write(&event.kind));
         let last = last.expect("somebody writes").at;
         let tried = try_all(base, kinds, 1).begun_by(last);
-        assert_eq!(Search::new(&setup, bounds).finish().runs, 1 + tried, "{link}");
+        assert_eq!(Search::new(&params, bounds).finish().runs, 1 + tried, "{link}");
     }
 }
 
 /// How many steps a run takes with the longest freeze of A, or without one. The search has no say.
-fn most_steps(setup: &Setup) -> usize {
-    let length = Scope::new(setup, Bounds::default()).longest();
+fn most_steps(given: &Params) -> usize {
+    let length = Scope::new(given, Bounds::default()).longest();
     let freeze = Fault::pause(A, length).starting(Start::on(A, Anchor::Work));
     let frozen =
-        Params { faults: setup.faults().with(freeze).expect("there is room"), ..*setup.params() };
-    let steps = |params| {
-        let mut world = World::new(Setup::new(params).expect("A can freeze"));
+        Params { faults: given.setup().faults.with(freeze).expect("there is room"), ..*given };
+    let steps = |params: Params| {
+        let mut world = World::new(params.setup());
         (0..).take_while(|_| world.step(&mut ())).count()
     };
-    steps(*setup.params()).max(steps(frozen))
+    steps(*given).max(steps(frozen))
 }
 
 #[test]
 fn the_search_agrees_with_brute_force_with_every_key() {
     // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
     // The model checker covers such runs.
-    let is_small = |setup: &Setup| most_steps(setup) <= 400;
-    for setup in search_bases().filter(is_small).take(40) {
-        assert_agree_on(*setup.params(), Kinds::ALL, 1);
+    let is_small = |params: &Params| most_steps(params) <= 400;
+    for params in search_bases().filter(is_small).take(40) {
+        assert_agree_on(params, Kinds::ALL, 1);
     }
 }
 
@@ -153,9 +150,7 @@ fn the_write_of_a_second_attempt_can_be_delayed_too() {
     let link = "lease=2&renew=off&obey=on&again=on&faults=pause:A:work:3,crash:B:0";
     assert_agree(link, Kinds::read("delay", '.').expect("a kind"), 1);
     let bounds = Bounds::read("late:1:delay").expect("bounds");
-    assert!(
-        Search::new(&Query::from(small(link)).setup(), bounds).finish().counterexample.is_some()
-    );
+    assert!(Search::new(&(small(link)).settled(), bounds).finish().counterexample.is_some());
 }
 
 #[test]
@@ -164,17 +159,17 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
         "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
-    for setup in sample(any_setups()).take(10_000).chain([retried.setup]) {
-        let outcome = Outcome::of(base(&setup));
+    for params in sample(any_setups()).take(10_000).chain([retried.params]) {
+        let outcome = Outcome::of(base(&params).setup());
         for &bad in Property::SEARCHABLE {
             let found =
-                Search::new(&setup, Bounds { property: bad, max_faults: 0, kinds: Kinds::ALL })
+                Search::new(&params, Bounds { property: bad, max_faults: 0, kinds: Kinds::ALL })
                     .finish();
             assert_eq!(
                 found.counterexample.is_some(),
                 bad.is_in(&outcome),
                 "{bad:?} {}",
-                link(&setup)
+                link(&params)
             );
         }
     }
@@ -196,7 +191,7 @@ fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
 
 #[test]
 fn a_search_that_has_spent_its_budget_does_not_say_no() {
-    let search = || Search::new(&linked("storage=conditional").setup, Bounds::default());
+    let search = || Search::new(&linked("storage=conditional").params, Bounds::default());
     assert_eq!(search().finish().answer(), SearchAnswer::No);
     let found = search().with_budget(1_000).finish();
     assert_eq!((found.answer(), found.states), (SearchAnswer::Incomplete, 1_000));

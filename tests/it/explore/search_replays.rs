@@ -4,14 +4,12 @@ use std::cell::Cell;
 
 use crate::support::{custom_setups, setups};
 use lock_simulator::explore::search::{Bounds, Kinds, Scope, Search, base};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{
-    Direction, Fault, FaultKind, Outcome, Params, Property, ServiceKind, Setup,
-};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{FaultKind, Outcome, Property, ServiceKind};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
-fn any_setups() -> impl Strategy<Value = Setup> {
+fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![1 => setups(), 3 => custom_setups(ServiceKind::ALL)]
 }
 
@@ -34,9 +32,9 @@ prop_compose! {
 const STEPS: u64 = 45_000;
 
 /// Asserts that the faults that were added to a run are within the bounds.
-fn assert_within(bounds: Bounds, setup: &Setup, found: Params) -> Result<(), TestCaseError> {
-    let scope = Scope::new(setup, bounds);
-    let own = scope.base().params().faults;
+fn assert_within(bounds: Bounds, params: &Params, found: Params) -> Result<(), TestCaseError> {
+    let scope = Scope::new(params, bounds);
+    let own = scope.base().faults;
     let added = found.faults.len() - own.iter().count();
     prop_assert!(added <= usize::from(bounds.max_faults));
     prop_assert!(found.faults.iter().skip(added).eq(own.iter()), "those of the run stay");
@@ -58,25 +56,25 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
     // The share at the end would fail by chance with a new seed each time.
     let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let mut runner = TestRunner::new_with_rng(ProptestConfig::with_cases(1_000), random);
-    let outcome = runner.run(&(any_setups(), any_bounds()), |(setup, bounds)| {
+    let outcome = runner.run(&(any_setups(), any_bounds()), |(given, bounds)| {
         tried.set(tried.get() + 1);
-        let mut search = Search::new(&setup, bounds);
+        let mut search = Search::new(&given, bounds);
         search.advance(STEPS);
         let findings = search.findings();
         let (Some(params), Some(link)) = (findings.counterexample, findings.query()) else {
             return Ok(());
         };
-        if params.faults != base(&setup).params().faults {
+        if params.faults != base(&given).faults {
             found.set(found.get() + 1);
         }
         let (query, notices) = Query::parse(&link);
         prop_assert!(notices.is_empty(), "{link}: {notices:?}");
         prop_assert!(
-            bounds.property.is_in(&Outcome::of(query.setup())),
+            bounds.property.is_in(&Outcome::of(query.params.settled().setup())),
             "{} {link}",
             bounds.print()
         );
-        assert_within(bounds, &setup, params)
+        assert_within(bounds, &given, params)
     });
     if let Err(failure) = outcome {
         panic!("{failure}\n{runner}");
@@ -87,10 +85,10 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
 
 #[test]
 fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), TestCaseError> {
-    let setup = Query::parse("service=shedlock&scenario=custom").0.setup();
+    let params = Query::parse("service=shedlock&scenario=custom").0.params.settled();
     let bounds = Bounds::read("double:1:jump").expect("bounds");
-    let found = Search::new(&setup, bounds).finish().counterexample.expect("B sees it expired");
-    assert_within(bounds, &setup, found)
+    let found = Search::new(&params, bounds).finish().counterexample.expect("B sees it expired");
+    assert_within(bounds, &params, found)
 }
 
 proptest! {

@@ -4,32 +4,28 @@ use crate::support::model;
 
 use crate::support::{search_bases, seconds, services_and_policies};
 use lock_simulator::explore::search::{Bounds, Kinds, Search};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Property, Scenario, ServiceKind, Setup};
+use lock_simulator::link::{Params, Query, Scenario};
+use lock_simulator::sim::{Duration, Property, ServiceKind};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 /// Asserts that both agree on whether some run goes wrong.
-fn assert_agree(setup: Setup, bounds: Bounds) -> Checked {
-    let found = Search::new(&setup, bounds).finish().counterexample;
-    let checked = Schedules::new(setup, bounds).check();
-    assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {:?}", setup.params());
+fn assert_agree(params: Params, bounds: Bounds) -> Checked {
+    let found = Search::new(&params, bounds).finish().counterexample;
+    let checked = Schedules::new(params, bounds).check();
+    assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {:?}", &params);
     assert!(checked.states > 0);
     checked
 }
 
 /// What can go wrong in the workload of a setup.
-fn possible_in(setup: &Setup) -> Vec<Property> {
-    Property::SEARCHABLE
-        .iter()
-        .copied()
-        .filter(|it| it.applies_to(setup.params().workload))
-        .collect()
+fn possible_in(params: &Params) -> Vec<Property> {
+    Property::SEARCHABLE.iter().copied().filter(|it| it.applies_to(params.workload)).collect()
 }
 
-fn linked(link: &str) -> Setup {
+fn linked(link: &str) -> Params {
     let (query, notices) = Query::parse(&["scenario=custom&", link].concat());
     assert_eq!(notices, [], "{link}");
-    query.setup()
+    query.params.settled()
 }
 
 #[test]
@@ -47,15 +43,15 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         let quick = match params.service {
             ServiceKind::Kubernetes | ServiceKind::Consul => Params {
                 latency: Duration::ZERO,
-                interval: Some(quick.finite_lease() / 2),
+                interval: Some(quick.profile().finite_lease() / 2),
                 ..quick
             },
             _ => quick,
         };
-        let setup =
-            Setup::new(Params { scenario: Scenario::Custom, ..quick }).expect("it is possible");
-        for bad in possible_in(&setup) {
-            assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+        let given =
+            Params { scenario: Scenario::Custom, ..quick }.checked().expect("it is possible");
+        for bad in possible_in(&given) {
+            assert_agree(given, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
 }
@@ -92,10 +88,10 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (number, setup) in search_bases().take(25).enumerate() {
-        let possible = possible_in(&setup);
+    for (number, params) in search_bases().take(25).enumerate() {
+        let possible = possible_in(&params);
         let bad = possible[number % possible.len()];
-        assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+        assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
     }
 }
 
@@ -107,9 +103,9 @@ fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
     ] {
-        let setup = linked(link);
-        for bad in possible_in(&setup) {
-            assert_agree(setup, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+        let params = linked(link);
+        for bad in possible_in(&params) {
+            assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
         }
     }
 }

@@ -1,20 +1,18 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
 use lock_simulator::explore::limits::Report;
-use lock_simulator::link::Query;
-use lock_simulator::sim::{
-    Duration, Event, EventKind, Fault, FaultKind, Params, ServiceKind, Start, Time, Trace,
-};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{Duration, Event, EventKind, Fault, ServiceKind, Start, Time};
 use proptest::prelude::any;
 
 use super::limits::{costs_the_lock, tried_length};
-use crate::support::{A, B, acquired, at, has, link, linked, millis, run, sample, seconds};
+use crate::support::{A, B, Played, acquired, at, has, link, linked, millis, run, sample, seconds};
 
 /// How far a real time may lie outside the model's range. It was fixed before the comparison.
 const TOLERANCE: Duration = Duration::from_millis(500);
 
 /// A run for each seed. The fault begins within a whole cycle of renewals, and B at any time before.
-fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, Trace)> {
+fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, Played)> {
     (0..seeds).zip(sample(any::<[u64; 2]>())).map(move |(seed, [onset, start])| {
         let begins = at(6_000) + Duration::from_micros(onset % 7_500_000);
         let faults = [fault.starting(Start::At(begins))].into();
@@ -24,19 +22,19 @@ fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, T
 }
 
 fn leader(link: &str) -> Params {
-    *linked(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).setup.params()
+    linked(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params
 }
 
 #[test]
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     let services = ServiceKind::WORDS.iter().map(|word| format!("service={word}&retry=2000"));
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
-        let limits = Report::of(&Query::from(lock).setup()).own;
+        let limits = Report::of(&(lock).settled()).own;
         let length = |limit| tried_length(limit).expect("there is a limit");
         for fault in [Fault::pause(A, length(limits.freeze)), Fault::outage(length(limits.outage))]
         {
             for (_, trace) in runs(lock, fault, 1_000) {
-                assert!(!costs_the_lock(&trace), "{}", link(&trace.setup));
+                assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
             }
         }
         let worst = Params { unlucky: false, ..limits.takeover.witness };
@@ -48,7 +46,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
             assert!(
                 acquired(&trace, B).0 <= crash + length(limits.takeover),
                 "{}",
-                link(&trace.setup)
+                link(&trace.params)
             );
         }
     }
@@ -56,7 +54,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
 
 #[test]
 fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
-    let report = Report::of(&Query::from(leader("service=kubernetes")).setup());
+    let report = Report::of(&(leader("service=kubernetes")).settled());
     let longest = report.own.takeover.length.expect("B takes over");
     assert!((millis(23_800)..millis(24_100)).contains(&longest), "{longest}");
     assert!(report.summary().1.contains("leaves out the waiter’s jitter"));
@@ -77,7 +75,7 @@ fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_wit
             assert!(
                 (seconds(least)..=seconds(most)).contains(&wait),
                 "{wait} {}",
-                link(&trace.setup)
+                link(&trace.params)
             );
         }
     }
@@ -128,12 +126,12 @@ const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
 
 /// Whether a leader of client-go freezes while it waits for the answer to a renewal. That takes one
 /// moment in a thousand, and was measured by itself.
-fn freezes_in_renewal(begins: Time, trace: &Trace) -> bool {
-    let params = trace.setup.params();
+fn freezes_in_renewal(begins: Time, trace: &Played) -> bool {
+    let params = trace.params;
     let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Extended { .. });
     let due =
         trace.events.iter().rfind(is_renewed).map(|it| it.at + params.interval_for(params.lease));
-    params.is_timed_by_waiters()
+    params.profile().is_timed_by_waiters()
         && has(trace, |kind| matches!(kind, EventKind::Paused { .. }))
         && due.is_some_and(|due| due < begins)
 }

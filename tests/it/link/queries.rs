@@ -3,10 +3,10 @@
 use crate::support::{custom_setups, setups};
 use lock_simulator::link::library::LIBRARIES;
 use lock_simulator::link::{
-    Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, ThemeChoice, View, control_names,
+    Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, Scenario, ThemeChoice, View, control_names,
 };
 use lock_simulator::link::{Quiz, Subject};
-use lock_simulator::sim::{Duration, Scenario, ServiceKind, Trace};
+use lock_simulator::sim::{Duration, ServiceKind, Trace};
 use proptest::prelude::*;
 
 /// Checks what must be true of every text.
@@ -21,7 +21,7 @@ fn check(text: &str) -> Result<(), TestCaseError> {
     prop_assert!(needs_no_escaping(&printed), "{}", printed);
     let (again, notices) = Query::parse(&printed);
     prop_assert_eq!(notices, Vec::new(), "{}", &printed);
-    prop_assert_eq!(again.setup(), query.setup(), "{}", &printed);
+    prop_assert_eq!(again.params.settled(), query.params.settled(), "{}", &printed);
     prop_assert_eq!(again.view, query.view, "{}", &printed);
     prop_assert_eq!(again.print(), printed, "a printed query is the shortest");
     Ok(())
@@ -162,7 +162,7 @@ proptest! {
 
     #[test]
     fn every_setup_and_view_has_a_link(
-        setup in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        given in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
         embed in any::<bool>(),
         theme in proptest::sample::select(ThemeChoice::ALL),
         t in (0_u64..3_600_000).prop_map(Duration::from_millis),
@@ -171,12 +171,12 @@ proptest! {
         ask in proptest::option::of(questions()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
-        let library = LIBRARIES.iter().find(|it| embed && it.params().service == setup.params().service);
+        let library = LIBRARIES.iter().find(|it| embed && it.params().service == given.service);
         let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible, library };
-        let query = Query { params: *setup.params(), view };
+        let query = Query { params: given, view };
         let (again, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());
-        prop_assert_eq!(again.setup(), setup);
+        prop_assert_eq!(again.params.settled(), given);
         prop_assert_eq!(again.view, query.view);
         check(&query.print())?;
     }
@@ -331,7 +331,7 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
             "{said}"
         );
         assert!(query.print().contains(&["&", left].concat()), "{link}: {}", query.print());
-        Trace::of(query.setup());
+        Trace::of(query.params.settled().setup());
     }
 }
 
@@ -344,7 +344,7 @@ fn many_mistakes_in_faults_give_only_a_few_notices() {
         let (query, notices) = Query::parse(&text);
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());
-        Trace::of(query.setup());
+        Trace::of(query.params.settled().setup());
     }
 }
 

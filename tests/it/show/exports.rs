@@ -5,7 +5,7 @@ use lock_simulator::link::{Query, ThemeChoice, View};
 use lock_simulator::show;
 use lock_simulator::show::export::{self, LONGEST, file_name, open};
 use lock_simulator::show::words;
-use lock_simulator::sim::{Duration, ServiceKind, Trace};
+use lock_simulator::sim::{Duration, ServiceKind};
 use proptest::prelude::*;
 use serde_json::json;
 
@@ -17,8 +17,8 @@ fn query(link: &str) -> Query {
     query
 }
 
-fn trace(link: &str) -> Trace {
-    Trace::of(query(link).setup())
+fn trace(link: &str) -> lock_simulator::show::Run {
+    lock_simulator::show::Run::of(query(link).params)
 }
 
 fn address(query: &Query) -> String {
@@ -50,7 +50,7 @@ fn the_log_begins_with_the_run_and_its_result() {
                 Lease: 5 s\nPause: 8 s\nClients: 2\n\n\
                 B’s data is safe. ";
     assert!(log.starts_with(head), "{log}");
-    assert!(log.ends_with(&words::log_text(&trace("storage=fencing"))), "{log}");
+    assert!(log.ends_with(&words::log_text(&trace("storage=fencing").trace)), "{log}");
 }
 
 #[test]
@@ -111,17 +111,17 @@ proptest! {
 
     #[test]
     fn every_exported_run_is_opened_as_the_same_query(
-        setup in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        given in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
         theme in proptest::sample::select(ThemeChoice::ALL),
         t in (0_u64..3_600_000).prop_map(Duration::from_millis),
     ) {
         let view = View { theme, t, ..Query::default().view };
-        let text = Query { params: *setup.params(), view }.print();
-        let exported = export::json(&Trace::of(setup), &text);
+        let text = Query { params: given, view }.print();
+        let exported = export::json(&lock_simulator::show::Run::of(given), &text);
         // If many clients try again and again, the file can be too long to be opened.
         prop_assume!(exported.len() <= LONGEST);
         let opened = open(&exported).expect("an exported run");
-        prop_assert_eq!(opened.setup(), setup);
+        prop_assert_eq!(opened.params.settled(), given);
         prop_assert_eq!((opened.view, opened.print()), (view, text));
     }
 
@@ -141,11 +141,11 @@ proptest! {
 
     #[test]
     fn every_run_has_a_poster_and_a_log(
-        setup in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        given in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let query = Query { params: *setup.params(), view: Query::default().view };
+        let query = Query { params: given, view: Query::default().view };
         let href = address(&query);
-        let poster = show::poster(&show::Scene::new(setup, None), &href);
+        let poster = show::poster(&show::Scene::new(given, None), &href);
         let svg = show::file(&poster, show::Theme::Light);
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
         prop_assert!(export::log(&query, &href).starts_with(&href));

@@ -3,19 +3,20 @@
 
 use std::fmt::Write as _;
 
-use crate::support::{linked, run, seconds, with_tokens, with_values};
+use crate::support::{Played, linked, run, seconds, with_tokens, with_values};
+use lock_simulator::link::{Params, Scenario, SequencerCheck};
 use lock_simulator::show::{Scene, words};
-use lock_simulator::sim::{Params, Policy, Scenario, SequencerCheck, ServiceKind, Trace};
+use lock_simulator::sim::{Policy, ServiceKind};
 use serde_json::{Value, json};
 
 /// A run as a person can read it: the verdict, the log, and every event with its details.
-fn as_text(trace: &Trace) -> String {
+fn as_text(trace: &Played) -> String {
     let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
-    text += &Scene::new(trace.setup, None).spoken();
+    text += &Scene::new(trace.params, None).spoken();
     text += &format!("\n\n{}\n", words::log_text(trace));
     for event in &trace.events {
-        let actor = words::actor_name(event.actor, &trace.setup);
+        let actor = words::actor_name(event.actor, &trace.params.setup());
         let (name, details) = match json!(event.kind) {
             Value::Object(map) => {
                 map.into_iter().next().map(|(name, details)| (name, details.to_string()))
@@ -103,6 +104,6 @@ fn scheduled_jobs_and_leaders_match_their_snapshots() {
         ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
         ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
     ] {
-        assert_golden_named(name, *linked(link).setup.params());
+        assert_golden_named(name, linked(link).params);
     }
 }

@@ -7,7 +7,7 @@ use lock_simulator::show::{Action, Form, Question, Run, Shape, Story, View, axis
 use crate::support::{any_setups, link, linked, sample};
 
 fn words(link: &str, width: f64, form: Form) -> Vec<String> {
-    let shapes = draw(&Run::new(linked(link)), &View::still(width, form)).shapes;
+    let shapes = draw(&Run::of(linked(link).params), &View::still(width, form)).shapes;
     shapes
         .into_iter()
         .filter_map(|it| if let Shape::Text(it) = it { Some(it.words) } else { None })
@@ -17,7 +17,7 @@ fn words(link: &str, width: f64, form: Form) -> Vec<String> {
 #[test]
 fn the_next_button_leads_from_each_stop_to_the_following() {
     for pair in STOPS.windows(2) {
-        let (action, to) = (next(&Run::new(linked(pair[0].link))).action, pair[1].params());
+        let (action, to) = (next(&Run::of(linked(pair[0].link).params)).action, pair[1].params());
         assert!([Action::Begin(to), Action::Remedy(to)].contains(&action), "{}", pair[0].link);
     }
 }
@@ -47,16 +47,16 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
 
 #[test]
 fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
-    for setup in sample(any_setups()).take(1_000) {
-        let run = Run::of(setup);
+    for params in sample(any_setups()).take(1_000) {
+        let run = Run::of(params);
         // Without latency, reads and writes share an instant.
-        for read in run.reads.iter().filter(|_| !setup.params().latency.is_zero()) {
+        for read in run.reads.iter().filter(|_| !params.latency.is_zero()) {
             let stored = run.saved.iter().rfind(|saved| saved.at <= read.served);
             assert_eq!(
                 stored.map(|it| it.parts.clone()).unwrap_or_default(),
                 read.parts,
                 "{}",
-                link(&setup)
+                link(&params)
             );
         }
     }
@@ -64,8 +64,8 @@ fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
 
 #[test]
 fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
-    for setup in sample(any_setups()).take(300) {
-        let run = Run::of(setup);
+    for params in sample(any_setups()).take(300) {
+        let run = Run::of(params);
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Form::Wide));
         for &subject in Subject::ALL {
             let from = Question::new(&run, Quiz { subject, at: None }).hidden_from();
@@ -73,7 +73,7 @@ fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
             let mut told = story.beats.iter().filter(|beat| beat.at <= from);
             let is_known = told
                 .any(|it| it.caption == last.caption || it.before.as_ref() == Some(&last.caption));
-            assert!(is_known, "{}: {}", link(&setup), last.caption);
+            assert!(is_known, "{}: {}", link(&params), last.caption);
         }
     }
 }

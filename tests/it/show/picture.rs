@@ -1,11 +1,11 @@
 //! Picture and story over random runs.
 
 use crate::support::{custom_setups, long_setups, sample, setups, workload_setups};
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query};
 use lock_simulator::show::{
     self, Action, Form, Picture, Run, Scene, Shape, Story, Text, View, next, verdict,
 };
-use lock_simulator::sim::{Params, Policy, ServiceKind, Setup};
+use lock_simulator::sim::{Policy, ServiceKind};
 use proptest::prelude::{Strategy, prop_oneof};
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
@@ -79,7 +79,7 @@ fn flaw(picture: &Picture, is_at_rest: bool) -> Option<String> {
     None
 }
 
-fn any_setups() -> impl Strategy<Value = Setup> {
+fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL), workload_setups()]
 }
 
@@ -120,8 +120,8 @@ fn looks_well(run: &Run, story: &Story) -> Result<(), String> {
     Ok(())
 }
 
-fn link(setup: &Setup) -> String {
-    Query { params: *setup.params(), ..Query::default() }.print()
+fn link(given: &Params) -> String {
+    Query { params: *given, ..Query::default() }.print()
 }
 
 /// How many random runs are looked at.
@@ -138,11 +138,11 @@ fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
         let strategy = any_setups();
         let mut flaws = Vec::new();
         for _ in 0..RUNS / threads {
-            let setup = strategy.new_tree(&mut runner).expect("there is a setup").current();
-            let run = Run::of(setup);
+            let params = strategy.new_tree(&mut runner).expect("there is a setup").current();
+            let run = Run::of(params);
             let story = Story::new(&run);
             if let Err(flaw) = told_well(&run, &story).and_then(|()| looks_well(&run, &story)) {
-                flaws.push(format!("{flaw}\n  ?{}", link(&setup)));
+                flaws.push(format!("{flaw}\n  ?{}", link(&params)));
             }
         }
         flaws
@@ -169,8 +169,8 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
     for pair in 0..PAIRS {
         let upper = any();
         // In every other pair, only the check differs.
-        let params = *upper.params();
-        let same = Setup::new(Params { storage: Policy::Conditional, ..params });
+        let params = upper;
+        let same = Params { storage: Policy::Conditional, ..params }.checked();
         let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any() };
         let scene = Scene { other: Some(Run::of(lower)), ..Scene::new(upper, None) };
         for width in [1_080.0, 820.0, 358.0, 288.0] {
@@ -192,13 +192,13 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
     for _ in 0..2_000 {
         let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
         if let Action::Remedy(params) = next(&run).action {
-            let cured = Run::of(Setup::new(params).expect("it can be run"));
+            let cured = Run::of(params.checked().expect("it can be run"));
             let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
-            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(run.setup()));
+            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(&run.params));
             assert!(
                 after.class() > before.class() || after.missed < before.missed,
                 "{}",
-                link(run.setup())
+                link(&run.params)
             );
             saved += 1;
         }
@@ -208,8 +208,8 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
 
 #[test]
 fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
-    for setup in sample(long_setups()).take(60) {
-        let (run, link) = (Run::of(setup), link(&setup));
+    for params in sample(long_setups()).take(60) {
+        let (run, link) = (Run::of(params), link(&params));
         let story = Story::new(&run);
         assert_eq!(
             told_well(&run, &story).and_then(|()| looks_well(&run, &story)),

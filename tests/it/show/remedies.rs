@@ -1,12 +1,12 @@
 //! The button below a verdict does what it says, and makes nothing else worse.
 
 use lock_simulator::show::{Action, Run, next};
-use lock_simulator::sim::Params;
 
 use crate::support::{linked, run, seconds};
+use lock_simulator::link::Params;
 
 fn remedy(link: &str) -> Option<Params> {
-    match next(&Run::new(linked(link))).action {
+    match next(&Run::of(linked(link).params)).action {
         Action::Remedy(params) => Some(params),
         Action::Begin(_) | Action::Grow => None,
     }

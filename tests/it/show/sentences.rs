@@ -1,14 +1,13 @@
 //! The sentences about a run: its log and its facts.
 
-use crate::support::said;
+use crate::support::{Played, said};
 use lock_simulator::link::Query;
 use lock_simulator::show::{Scene, words};
-use lock_simulator::sim::Trace;
 
-fn trace(query: &str) -> Trace {
+fn trace(query: &str) -> Played {
     let (query, notices) = Query::parse(query);
     assert_eq!(notices, []);
-    Trace::of(query.setup())
+    crate::support::run(query.params.settled())
 }
 
 fn lines(query: &str) -> Vec<String> {
@@ -75,7 +74,7 @@ fn the_log_says_what_a_client_does_when_its_lease_is_over() {
 
 #[test]
 fn the_picture_in_words_tells_what_happened_to_whom() {
-    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").setup, None);
+    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").params, None);
     let told = scene.spoken();
     for part in ["A gets", "clock", "A’s data is lost"] {
         assert!(told.contains(part), "{told}");
@@ -85,7 +84,7 @@ fn the_picture_in_words_tells_what_happened_to_whom() {
 #[test]
 fn the_picture_is_told_in_a_bounded_number_of_words() {
     let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
-    let told = Scene::new(trace(long).setup, None).spoken();
+    let told = Scene::new(trace(long).params, None).spoken();
     assert!(told.len() < 5_000, "{} bytes", told.len());
 }
 

@@ -2,9 +2,9 @@
 
 use lock_simulator::link::schema::WORK;
 use lock_simulator::show::{Run, Scene, export, next, phrases, words};
-use lock_simulator::sim::{Ending, Event, EventKind, Outcome, OutcomeClass, SpanKind, Trace};
+use lock_simulator::sim::{Ending, Event, EventKind, Outcome, OutcomeClass, SpanKind};
 
-use crate::support::{any_setups, has, link, linked, overlap, said, sample, spans_of};
+use crate::support::{Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of};
 
 #[test]
 fn the_verdict_says_what_went_wrong_and_why() {
@@ -51,14 +51,14 @@ fn the_verdict_says_what_went_wrong_and_why() {
 
 #[test]
 fn a_version_check_leaves_nothing_to_luck() {
-    let says = |query| Scene::new(linked(query).setup, None).verdict.title;
+    let says = |query| Scene::new(linked(query).params, None).verdict.title;
     let late = "service=redis&storage=conditional&lease=10&pause=4&work=12";
     assert_eq!(says(late), "A’s data is safe.");
     assert_eq!(says("pause=4.95"), "Nothing is lost, by luck.");
     assert_eq!(says("pause=4.95&storage=conditional"), "Nothing is lost.");
     // Both have the lock at once, and B reads only after A has saved.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let why = Scene::new(linked(both).setup, None).verdict.reason;
+    let why = Scene::new(linked(both).params, None).verdict.reason;
     assert!(why.starts_with("The check of versions protects the data. "), "{why}");
 }
 
@@ -75,7 +75,7 @@ fn nothing_is_said_about_writes_where_nobody_wrote() {
 
 #[test]
 fn fencing_is_recommended_exactly_where_it_would_have_helped() {
-    let advised = |query| next(&Run::new(linked(query))).how == "turn on fencing tokens";
+    let advised = |query| next(&Run::of(linked(query).params)).how == "turn on fencing tokens";
     for query in ["", "scenario=overrun&renew=off", "scenario=delay", "service=zookeeper&pause=20"]
     {
         assert!(advised(query), "{query}");
@@ -115,7 +115,7 @@ fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
         "renew=off&work=6&clients=3",
         "renew=off&work=300&lease=0.5&clients=5",
     ] {
-        assert_ne!(next(&Run::new(linked(query))).how, "turn on fencing tokens", "{query}");
+        assert_ne!(next(&Run::of(linked(query).params)).how, "turn on fencing tokens", "{query}");
     }
     assert_says(&[("storage=fencing&pause=5.2", "The storage had not seen 34 yet")]);
 }
@@ -162,7 +162,7 @@ fn nobody_is_said_to_have_waited_for_what_did_not_happen() {
 }
 
 /// Whether the last lease of an event's client had ended by then.
-fn has_lapsed(trace: &Trace, event: &Event) -> bool {
+fn has_lapsed(trace: &Played, event: &Event) -> bool {
     let mut own =
         trace.events.iter().filter(|it| (it.actor, it.attempt) == (event.actor, event.attempt));
     own.all(|it| match it.kind {
@@ -246,7 +246,7 @@ fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
 
 #[test]
 fn the_sentence_does_not_take_the_work_for_the_length_of_a_fault() {
-    let run = Run::new(linked("scenario=custom&job=works&pause=20&faults=pause:A:1:8"));
+    let run = Run::of(linked("scenario=custom&job=works&pause=20&faults=pause:A:1:8").params);
     assert!(phrases::sentence(&run).contains("A works for 20\u{a0}s and freezes for 8\u{a0}s"));
 }
 
@@ -259,11 +259,11 @@ fn a_comma_is_a_decimal_point_unless_it_could_separate_thousands() {
 
 #[test]
 fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
-    for setup in sample(any_setups()).take(3_000) {
-        let trace = Trace::of(setup);
+    for params in sample(any_setups()).take(3_000) {
+        let trace = run(params);
         let (said, outcome) = (said(&trace), &trace.outcome);
         let claim = |words: &str, is_true: bool| {
-            assert!(is_true || !said.contains(words), "“{words}” in {said}\n{}", link(&setup))
+            assert!(is_true || !said.contains(words), "“{words}” in {said}\n{}", link(&params))
         };
         claim("at once", overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
         claim("by luck", outcome.late_accepted > 0 && !outcome.is_guarded);
@@ -277,20 +277,20 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("No leader works", outcome.ending == Ending::Deadlock);
         claim("was down", has(&trace, |kind| kind == EventKind::OutageBegan));
         claim("keeps leading", outcome.waits.len() == 1);
-        claim("never expires", setup.granted_lease().finite().is_none());
+        claim("never expires", params.setup().granted_lease().finite().is_none());
         assert_eq!(
             said.contains("cut short"),
             outcome.ending == Ending::CutShort,
             "{}",
-            link(&setup)
+            link(&params)
         );
         claim("refused", outcome.rejected > 0);
-        claim("took turns", outcome.accepted == u32::from(setup.params().clients));
+        claim("took turns", outcome.accepted == u32::from(params.clients));
         claim("is safe", outcome.lost_updates == 0);
         claim("Nothing is lost", outcome.lost_updates == 0);
         claim("Nothing is saved", outcome.accepted == 0);
         claim("data is lost", outcome.lost_updates > 0);
-        for client in setup.clients() {
+        for client in params.setup().client_ids() {
             let did = |is: fn(EventKind) -> bool| {
                 trace.events.iter().any(|it| it.client() == Some(client) && is(it.kind))
             };
@@ -316,10 +316,12 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         }
         if trace.events.len() < 100 {
             let json: serde_json::Value =
-                serde_json::from_str(&export::json(&trace, "")).expect("JSON");
+                serde_json::from_str(&export::json(&Run::of(params), "")).expect("JSON");
             // The table judges without a trace.
-            let (class, page) =
-                (Outcome::of(setup).class(), lock_simulator::show::verdict(&Run::new(trace)));
+            let (class, page) = (
+                Outcome::of(params.setup()).class(),
+                lock_simulator::show::verdict(&Run::of(trace.params)),
+            );
             assert_eq!(json["outcome"]["headline"], class.word());
             assert_eq!(
                 json["verdict"],
@@ -357,7 +359,7 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
         ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
     ] {
         let trace = linked(link);
-        let how = next(&Run::new(trace.clone())).how;
+        let how = next(&Run::of(trace.params)).how;
         let all = format!("{} {} {how}", trace.outcome.class().word(), said(&trace));
         assert!(all.contains(words), "{link}: {all}");
     }

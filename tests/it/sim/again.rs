@@ -57,11 +57,11 @@ fn where_all_goes_well_nobody_begins_again() {
 
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
-    let run = Run::of(linked("storage=fencing&again=on").setup);
+    let run = Run::of(linked("storage=fencing&again=on").params);
     assert!(verdict(&run).reason.ends_with("so A began again."), "{:?}", verdict(&run));
     let story = Story::new(&run);
     assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
-    let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").setup);
+    let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").params);
     assert!(
         verdict(&vain).reason.contains("saved nothing in three attempts"),
         "{:?}",

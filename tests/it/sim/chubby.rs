@@ -1,8 +1,8 @@
 //! The special rules of Chubby: the lock-delay, sequencers, jeopardy and grace.
 
 use crate::support::{
-    A, B, acquired, arrived, at, ended, ending, fates, first, granted, has, linked, overlap,
-    seconds, spans_of, when, writes,
+    A, B, Played, acquired, arrived, at, ended, ending, fates, first, granted, has, linked,
+    overlap, seconds, spans_of, when, writes,
 };
 use lock_simulator::sim::{Ended, EventKind, OutcomeClass, Refusal, SpanKind, Time, Token, Trace};
 
@@ -101,7 +101,7 @@ fn a_holder_out_of_touch_is_in_jeopardy_when_its_own_lease_is_over_before_the_ma
 }
 
 /// A renews and works for 100 s, and cannot reach Chubby for `length` seconds of that.
-fn cut_for(length: u64) -> Trace {
+fn cut_for(length: u64) -> Played {
     linked(&format!(
         "service=chubby&scenario=custom&work=100&renew=on&faults=cut:A-service:2:{length}"
     ))

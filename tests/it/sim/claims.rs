@@ -4,8 +4,8 @@ use crate::support::{
     A, B, PROMPT, acquired, arrived, at, ending, fates, granted, linked, with_values,
 };
 use OutcomeClass::{Corrupted, Protected, Safe};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{ClientId, OutcomeClass, Policy, ServiceKind, SetupError};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{ClientId, OutcomeClass, Policy, ServiceKind};
 
 #[test]
 fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {
@@ -46,9 +46,8 @@ fn redlock_has_only_a_random_value_and_so_no_token() {
     let (query, notices) = Query::parse("service=redlock&fencing=on");
     let said = notices.iter().map(ToString::to_string).collect::<String>();
     assert!(said.contains("hands out no fencing token"), "{said}");
-    assert_eq!(query.setup().params().storage, Policy::Any);
-    let impossible = lock_simulator::sim::Setup::new(query.params);
-    assert_eq!(impossible.err(), Some(SetupError::NoTokens(ServiceKind::Redlock)));
+    assert_eq!(query.params.settled().storage, Policy::Any);
+    assert_eq!(Params { storage: Policy::Fencing, ..query.params }.checked(), None);
     let values: Vec<_> = ["seed=0", "seed=1"]
         .iter()
         .map(|seed| crate::support::writes(&linked(&format!("service=redlock&{seed}")))[0].0.value)

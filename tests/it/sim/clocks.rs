@@ -4,8 +4,9 @@ use crate::support::{
     A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, has, linked, millis, run, seconds,
     when, with_tokens, with_values,
 };
+use lock_simulator::link::{Params, Scenario};
 use lock_simulator::sim::{
-    Duration, Ended, EventKind, GaveUp, OutcomeClass, Params, Ppm, Scenario, ServiceKind, Trace,
+    Duration, Ended, EventKind, GaveUp, OutcomeClass, Ppm, ServiceKind, Trace,
 };
 
 #[test]
@@ -24,7 +25,7 @@ fn a_clock_jump_leaves_the_monotonic_leases_of_the_others_alone() {
         let params = Params { service, ..Params::default() };
         let calm = run(Params { scenario: Scenario::Normal, ..params });
         let mut jumped = run(Params { scenario: Scenario::ClockJump, ..params });
-        jumped.events.retain(|event| !matches!(event.kind, EventKind::Jumped { .. }));
+        jumped.trace.events.retain(|event| !matches!(event.kind, EventKind::Jumped { .. }));
         assert_eq!(jumped.events, calm.events, "{service:?}");
         assert_eq!(jumped.outcome, calm.outcome, "{service:?}");
     }

@@ -1,31 +1,29 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `explore/worst_cases.rs` has their times.
 
 use lock_simulator::explore::table::{best_check, column, rows};
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Pool, Query};
 use lock_simulator::show::scenarios::with_service;
 use lock_simulator::show::words::class_name;
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck,
 };
-use lock_simulator::sim::{
-    Ended, EventKind, GaveUp, Outcome, Params, Policy, Pool, ServiceKind, Trace,
-};
+use lock_simulator::sim::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
 
 use super::production::remedy;
 use crate::support::{
-    A, B, acquired, any_setups, at, ended, ending, fates, has, link, linked, run, said, sample,
-    seconds, when,
+    A, B, Played, acquired, any_setups, at, ended, ending, fates, has, link, linked, run, said,
+    sample, seconds, when,
 };
 
-fn elected(link: &str) -> Trace {
+fn elected(link: &str) -> Played {
     linked(&format!("service=kubernetes&workload=leader&lease=15&{link}"))
 }
 
-fn advisory(link: &str) -> Trace {
+fn advisory(link: &str) -> Played {
     linked(&format!("service=postgres&{link}"))
 }
 
-fn scheduled(link: &str) -> Trace {
+fn scheduled(link: &str) -> Played {
     linked(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{link}"))
 }
 
@@ -129,12 +127,10 @@ fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() 
 
 #[test]
 fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
-    for setup in sample(any_setups()).take(2_000) {
+    for params in sample(any_setups()).take(2_000) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
-            let setup =
-                Query::from(Params { service, storage: Policy::Transaction, ..*setup.params() })
-                    .setup();
-            assert_eq!(Outcome::of(setup).lost_updates, 0, "{}", link(&setup));
+            let params = (Params { service, storage: Policy::Transaction, ..params }).settled();
+            assert_eq!(Outcome::of(params.setup()).lost_updates, 0, "{}", link(&params));
         }
     }
 }

@@ -4,9 +4,8 @@ use crate::support::{
     A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, has, linked, millis,
     overlap, run, said, seconds, spans_of, with_tokens,
 };
-use lock_simulator::sim::{
-    Ended, EventKind, OutcomeClass, Params, Policy, Scenario, ServiceKind, SpanKind, Token,
-};
+use lock_simulator::link::{Params, Scenario};
+use lock_simulator::sim::{Ended, EventKind, OutcomeClass, Policy, ServiceKind, SpanKind, Token};
 
 #[test]
 fn a_failover_lengthens_the_lease_of_a_client_that_has_crashed() {
@@ -109,7 +108,7 @@ fn a_restart_of_redis_without_its_memory_repeats_tokens_too() {
 #[test]
 fn without_a_failover_tokens_from_a_counter_are_as_good_as_others() {
     for scenario in [Scenario::Pause, Scenario::CheckPause, Scenario::Overrun, Scenario::Delay] {
-        let token = lock_simulator::sim::TokenSource::Incr;
+        let token = lock_simulator::link::TokenSource::Incr;
         let service = ServiceKind::Redis;
         let params =
             Params { service, scenario, token, storage: Policy::Fencing, ..Params::default() };

@@ -2,15 +2,15 @@
 //! waiter that has lost its session.
 
 use crate::support::{
-    A, B, PROMPT, PROMPT_QUEUES, acquired, at, c, ended, ending, fates, first, granted, has,
-    linked, overlap, said, spans_of, when, with_tokens,
+    A, B, PROMPT, PROMPT_QUEUES, Played, acquired, at, c, ended, ending, fates, first, granted,
+    has, linked, overlap, said, spans_of, when, with_tokens,
 };
 use lock_simulator::sim::{
-    ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
+    ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time,
 };
 
 /// A's pause ends while B holds the lock, and A gives back what it does not have any more.
-fn late_release(service: ServiceKind, more: &str) -> Trace {
+fn late_release(service: ServiceKind, more: &str) -> Played {
     linked(&format!(
         "service={}&scenario=pause&clients=3&work=4&pause=3&renew=off{more}",
         service.word()
@@ -83,7 +83,7 @@ fn an_extension_that_does_not_look_revives_a_lock_that_was_gone() {
 }
 
 /// B is stopped from 1 s to 11 s, longer than its session lives, and A works until 15 s.
-fn forgotten_waiter(service: ServiceKind, more: &str) -> Trace {
+fn forgotten_waiter(service: ServiceKind, more: &str) -> Played {
     linked(&format!(
         "service={}&scenario=custom&renew=on&work=15&faults=pause:B:1:10{more}",
         service.word()

@@ -1,16 +1,16 @@
 //! Messages between a client and a server or the storage that come late or never.
 
 use crate::support::{
-    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, said, seconds,
+    A, B, Played, acquired, at, ending, fates, first, granted, has, linked, millis, said, seconds,
     spans_of, when,
 };
 use lock_simulator::show::words;
 use lock_simulator::sim::{
-    EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic, Trace,
+    EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic,
 };
 
 /// A run in which only this goes wrong.
-fn custom(service: ServiceKind, more: &str) -> Trace {
+fn custom(service: ServiceKind, more: &str) -> Played {
     linked(&format!("service={}&scenario=custom&{more}", service.word()))
 }
 

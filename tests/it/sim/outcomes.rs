@@ -4,9 +4,10 @@ use crate::support::{
     A, B, PROMPT, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, millis, run,
     seconds, services_and_policies, with_tokens, writes,
 };
+use lock_simulator::link::{Params, Scenario};
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, Judge, Node, Observer as _, Outcome, OutcomeClass,
-    Params, Policy, Refusal, RunEnd, Scenario, ServerId, ServiceKind, Time, Token, Version, Write,
+    Policy, Refusal, RunEnd, ServerId, ServiceKind, Time, Token, Version, Write,
 };
 
 const TOKEN_A: Token = Token::FIRST;
@@ -80,9 +81,9 @@ fn every_service_scenario_and_policy_ends_as_the_table_says() {
 fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
     for base in services_and_policies().filter(|it| PROMPT.contains(&it.service)) {
         for &scenario in Scenario::ALL {
-            let outcome = run(Params { scenario, ..base }).outcome;
+            let outcome = run(Params { scenario, ..base }).trace.outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
-                && !base.has_tokens()
+                && !base.profile().has_tokens
                 && (scenario, base.storage) != (Scenario::Failover, Policy::Transaction);
             assert_eq!(
                 !outcome.lease_overlap.is_zero(),
@@ -124,8 +125,8 @@ fn a_short_pause_does_no_harm_with_or_without_fencing() {
 #[test]
 fn a_has_token_33_and_b_34_and_both_send_them_along() {
     assert_eq!((TOKEN_A.to_string(), token_b().to_string()), ("33".into(), "34".into()));
-    for base in services_and_policies().filter(Params::has_tokens) {
-        for &scenario in base.workload.scenarios() {
+    for base in services_and_policies().filter(|it| it.profile().has_tokens) {
+        for &scenario in Scenario::of(base.workload) {
             let trace = run(Params { scenario, ..base });
             assert_eq!(acquired(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");
             assert_eq!(acquired(&trace, B).1, Some(token_b()), "{scenario:?} {base:?}");

@@ -1,8 +1,8 @@
 //! Cuts between clients and servers, and how a client finds out that it is out of touch.
 
 use crate::support::{
-    A, B, PROMPT, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, has, linked,
-    millis, overlap, seconds, spans_of, when, with_tokens,
+    A, B, PROMPT, PROMPT_QUEUES, Played, acquired, at, ended, ending, fates, first, granted, has,
+    linked, millis, overlap, seconds, spans_of, when, with_tokens,
 };
 use lock_simulator::sim::{
     Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
@@ -24,7 +24,7 @@ fn last_heard(trace: &Trace) -> Time {
 }
 
 /// A renews and works long, and cannot reach the service from 2 s on.
-fn cut_for(service: ServiceKind, length: &str, more: &str) -> Trace {
+fn cut_for(service: ServiceKind, length: &str, more: &str) -> Played {
     linked(&format!(
         "service={}&scenario=custom&renew=on&work=60&faults=cut:A-service:2:{length}{more}",
         service.word()

@@ -1,29 +1,29 @@
 //! Cases from public reports: work that is done twice, not done, or given up.
 
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query};
 use lock_simulator::show::scenarios::{Entry, with_lengths_of};
 use lock_simulator::show::{Action, Run, next, words};
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
 };
 use lock_simulator::sim::{
-    Ended, Ending, EventKind, Fault, FaultKind, Outcome, Params, ServiceKind, Start, Trace,
-    Workload,
+    Ended, Ending, EventKind, Fault, Outcome, ServiceKind, Start, WorkloadKind,
 };
 
 use crate::support::{
-    A, B, PROMPT, acquired, at, has, link, linked, run, said, sample, seconds, workload_setups,
+    A, B, PROMPT, Played, acquired, at, has, link, linked, run, said, sample, seconds,
+    workload_setups,
 };
 
-fn job(link: &str) -> Trace {
+fn job(link: &str) -> Played {
     linked(&format!("service=redis&workload=cron&{link}"))
 }
 
 /// The settings after the next button.
-pub(super) fn remedy(trace: &Trace) -> Params {
-    match next(&Run::new(trace.clone())).action {
+pub(super) fn remedy(trace: &Played) -> Params {
+    match next(&Run::of(trace.params)).action {
         Action::Remedy(params) => params,
-        other => panic!("{}: {other:?}", link(&trace.setup)),
+        other => panic!("{}: {other:?}", link(&trace.params)),
     }
 }
 
@@ -31,7 +31,7 @@ pub(super) fn remedy(trace: &Trace) -> Params {
 fn a_short_job_runs_on_every_instance_unless_it_holds_the_lock_or_has_a_key() {
     let with = |more| job(&format!("scenario=normal&starts=0,2&lease=30&{more}"));
     let result = |more| {
-        let outcome = with(more).outcome;
+        let outcome = with(more).trace.outcome;
         (outcome.duplicates, outcome.class())
     };
     assert_eq!(
@@ -85,7 +85,7 @@ fn a_leader_quits_in_an_outage_that_is_longer_than_its_deadline() {
         [(1, Interrupted), (0, Safe)]
     );
     assert!(said(&with(2)).starts_with("A gave up, though it was healthy."));
-    assert_eq!(remedy(&with(2)), *with(10).setup.params());
+    assert_eq!(remedy(&with(2)), with(10).params);
 }
 
 #[test]
@@ -94,12 +94,12 @@ fn an_unlock_inside_the_transaction_loses_an_update_though_no_lease_runs_out() {
     assert_eq!(trace.outcome.class(), Corrupted);
     assert!(!has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Expired, .. })));
     let mended = linked("lease=30&scenario=custom&faults=delay:A-storage:write:1");
-    assert_eq!((mended.outcome.class(), *mended.setup.params()), (Safe, remedy(&trace)));
+    assert_eq!((mended.outcome.class(), mended.params), (Safe, remedy(&trace)));
 }
 
 #[test]
 fn a_holder_whose_session_is_killed_works_on_beside_the_next_one() {
-    let outcome = linked("work=20&lease=60&scenario=custom&faults=revoke:A:5").outcome;
+    let outcome = linked("work=20&lease=60&scenario=custom&faults=revoke:A:5").trace.outcome;
     assert!(outcome.belief_overlap > seconds(14) && outcome.class() == Corrupted);
 }
 
@@ -144,13 +144,13 @@ fn a_run_that_is_cut_short_says_so_and_is_not_stuck() {
 #[test]
 fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
     let stuck =
-        sample(workload_setups()).map(Trace::of).filter(|it| it.outcome.ending == Ending::Deadlock);
+        sample(workload_setups()).map(run).filter(|it| it.outcome.ending == Ending::Deadlock);
     for trace in stuck.take(150) {
         // A fault without any effect keeps the run going until its time.
         let idle = Fault::pause(A, seconds(0)).starting(Start::At(trace.end + seconds(200)));
-        let mut longer = trace.setup.as_custom();
+        let mut longer = trace.params.as_custom();
         longer.faults = longer.faults.with(idle).expect("there is room");
-        assert_eq!(run(longer).outcome.accepted, trace.outcome.accepted, "{}", link(&trace.setup));
+        assert_eq!(run(longer).outcome.accepted, trace.outcome.accepted, "{}", link(&trace.params));
     }
 }
 
@@ -158,17 +158,17 @@ fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
 fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
     for &service in ServiceKind::ALL {
         let first = with_lengths_of(&Params::default(), service);
-        for entry in [Workload::Cron, Workload::Leader]
+        for entry in [WorkloadKind::Cron, WorkloadKind::Leader]
             .into_iter()
             .flat_map(|it| Entry::group(it, Entry::of(&first)))
         {
             let trace = run(entry.apply(&first));
-            assert_ne!(trace.outcome.ending, Ending::CutShort, "{}", link(&trace.setup));
+            assert_ne!(trace.outcome.ending, Ending::CutShort, "{}", link(&trace.params));
             let is_inevitable = |it: &Outcome| it.class() == Interrupted && it.missed == 1;
             if trace.outcome.class().is_harmful() && !is_inevitable(&trace.outcome) {
                 remedy(&trace);
             }
-            assert_eq!(Entry::of(&first).apply(trace.setup.params()), first);
+            assert_eq!(Entry::of(&first).apply(&trace.params), first);
         }
     }
 }

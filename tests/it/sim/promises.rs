@@ -2,20 +2,21 @@
 //! promises, and tokens rise.
 
 use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
+use lock_simulator::link::{ClockSetting, Params, ServiceOption};
 use lock_simulator::sim::{
-    ClockSetting, Duration, EventKind, Extent, Fault, FaultKind, GaveUp, Params, ReleaseMode,
-    RenewMode, ServiceKind, ServiceOption, Setup, SpanKind, Target, Token, Trace,
+    Duration, EventKind, Extent, Fault, FaultKind, GaveUp, ReleaseMode, RenewMode, ServiceKind,
+    SpanKind, Target, Token, Trace,
 };
 use proptest::prelude::*;
 
-fn any_setups() -> impl Strategy<Value = Setup> {
+fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]
 }
 
 /// Whether clients change a key that may be somebody else's by now.
 fn is_careless(params: &Params) -> bool {
     let is_careless = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
-    params.is_pooled()
+    params.profile().is_pooled()
         || params.service == ServiceKind::Redis && is_careless
         || params.has_option(ServiceOption::Release) && params.release == ReleaseMode::Naive
 }
@@ -23,20 +24,20 @@ fn is_careless(params: &Params) -> bool {
 /// Whether the service itself can give a lock away that somebody may still rely on: a clock is set,
 /// a server forgets a key, or a client deletes or renews the key of another. Where a quorum keeps
 /// the sessions and monotonic clocks measure them, only slewing can shorten a lease.
-fn service_can_fail(setup: &Setup) -> bool {
-    let params = setup.params();
+fn service_can_fail(params: &Params) -> bool {
     let careless = is_careless(params);
     let is_jump = |fault: &Fault| fault.kind == FaultKind::Jump && fault.target.server().is_some();
     let forgets =
         |kind| matches!(kind, FaultKind::Restart | FaultKind::Split | FaultKind::Failover);
-    let slewed = params.clock == ClockSetting::Slew && setup.faults().iter().any(is_jump);
-    let forgetful = setup.faults().iter().any(|fault| forgets(fault.kind) || is_jump(fault));
-    let is_set = setup
-        .faults()
+    let slewed = params.clock == ClockSetting::Slew && params.setup().faults.iter().any(is_jump);
+    let forgetful = params.setup().faults.iter().any(|fault| forgets(fault.kind) || is_jump(fault));
+    let is_set = params
+        .setup()
+        .faults
         .iter()
         .any(|it| matches!((it.target, it.extent), (Target::Client(_), Extent::By(_))));
-    let trusts_clients = params.goes_by_client_clocks()
-        || params.is_timed_by_waiters() && params.clock == ClockSetting::Slew;
+    let trusts_clients = params.profile().goes_by_client_clocks()
+        || params.profile().is_timed_by_waiters() && params.clock == ClockSetting::Slew;
     slewed
         || careless
         || !with_tokens().contains(&params.service) && forgetful
@@ -44,8 +45,7 @@ fn service_can_fail(setup: &Setup) -> bool {
 }
 
 /// Whether the only clock faults are slewed, and nothing else can make the service fail.
-fn only_slews(setup: &Setup) -> bool {
-    let params = setup.params();
+fn only_slews(params: &Params) -> bool {
     let careless = is_careless(params);
     let forgets = |kind: FaultKind| {
         let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
@@ -53,7 +53,7 @@ fn only_slews(setup: &Setup) -> bool {
     };
     params.clock == ClockSetting::Slew
         && !careless
-        && !setup.faults().iter().any(|fault| forgets(fault.kind))
+        && !params.setup().faults.iter().any(|fault| forgets(fault.kind))
 }
 
 proptest! {
@@ -61,43 +61,43 @@ proptest! {
 
     #[test]
     fn unless_the_service_can_fail_no_two_clients_may_rely_on_the_lock_at_once(
-        setup in any_setups(),
+        params in any_setups(),
     ) {
-        let trace = Trace::of(setup);
+        let trace = Trace::of(params.setup());
         let promises = overlap(&spans_of(&trace, SpanKind::Promise));
         prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), promises.is_none());
-        if !service_can_fail(&setup) {
+        if !service_can_fail(&params) {
             prop_assert_eq!(promises, None);
         }
     }
 
     #[test]
-    fn a_slewed_clock_shortens_a_lease_by_no_more_than_it_gains(setup in any_setups()) {
-        let trace = Trace::of(setup);
-        if only_slews(&setup) {
+    fn a_slewed_clock_shortens_a_lease_by_no_more_than_it_gains(params in any_setups()) {
+        let trace = Trace::of(params.setup());
+        if only_slews(&params) {
             // For each lease that is granted or renewed: what the clock gains meanwhile, and 1 ms
             // for its resolution.
             let renewals = trace.events.iter().filter(|event| {
                 matches!(event.kind, EventKind::Acquired { .. } | EventKind::Extended { .. })
             });
-            let each = setup.params().slew.gain(setup.granted_lease()) + Duration::from_millis(1);
+            let each = params.slew.gain(params.setup().granted_lease()) + Duration::from_millis(1);
             let most = each * renewals.count() as u64;
             prop_assert!(trace.outcome.lease_overlap <= most, "{}", trace.outcome.lease_overlap);
         }
     }
 
     #[test]
-    fn the_service_never_gives_the_lock_to_two_clients_at_once(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn the_service_never_gives_the_lock_to_two_clients_at_once(params in any_setups()) {
+        let trace = Trace::of(params.setup());
         prop_assert_eq!(overlap(&spans_of(&trace, SpanKind::Truth)), None);
     }
 
     #[test]
-    fn unless_the_service_can_fail_a_promise_is_kept_by_it(setup in any_setups()) {
-        if service_can_fail(&setup) {
+    fn unless_the_service_can_fail_a_promise_is_kept_by_it(params in any_setups()) {
+        if service_can_fail(&params) {
             return Ok(());
         }
-        let trace = Trace::of(setup);
+        let trace = Trace::of(params.setup());
         let truths = spans_of(&trace, SpanKind::Truth);
         for promise in spans_of(&trace, SpanKind::Promise) {
             let kept = truths.iter().any(|truth| {
@@ -110,8 +110,8 @@ proptest! {
     }
 
     #[test]
-    fn tokens_rise_from_grant_to_grant_unless_redis_forgets_its_counter(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn tokens_rise_from_grant_to_grant_unless_redis_forgets_its_counter(params in any_setups()) {
+        let trace = Trace::of(params.setup());
         let granted: Vec<Token> = trace
             .events
             .iter()
@@ -120,17 +120,16 @@ proptest! {
                 _ => None,
             })
             .collect();
-        let params = setup.params();
-        let forgets = |kind| {
+                let forgets = |kind| {
             let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
             is_replaced || matches!(kind, FaultKind::Restart)
         };
         let forgets = params.service == ServiceKind::Redis
-            && setup.faults().iter().any(|fault| forgets(fault.kind));
+            && params.faults.iter().any(|fault| forgets(fault.kind));
         if !forgets {
             prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{:?}", granted);
         }
-        if !params.has_tokens() {
+        if !params.profile().has_tokens {
             prop_assert!(granted.is_empty());
         } else if params.service == ServiceKind::Chubby || params.service == ServiceKind::Redis {
             prop_assert!(granted.first().is_none_or(|first| *first == Token::FIRST));
@@ -139,28 +138,28 @@ proptest! {
 
     #[test]
     fn once_cuts_are_over_every_waiter_gets_the_lock_or_hears_why_not(
-        setup in custom_setups(with_tokens()),
+        params in custom_setups(with_tokens()),
     ) {
-        let trace = Trace::of(setup);
+        let trace = Trace::of(params.setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
         prop_assert_eq!(&trace.outcome.unfinished, &[]);
     }
 
     #[test]
     fn if_redis_comes_back_every_client_gets_the_key(
-        setup in custom_setups(&[ServiceKind::Redis]),
+        params in custom_setups(&[ServiceKind::Redis]),
     ) {
         let for_ever = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
-        if !setup.faults().iter().any(for_ever) {
-            let trace = Trace::of(setup);
+        if !params.setup().faults.iter().any(for_ever) {
+            let trace = Trace::of(params.setup());
             prop_assert_eq!(&trace.outcome.waiting, &[]);
             prop_assert_eq!(&trace.outcome.unfinished, &[]);
         }
     }
 
     #[test]
-    fn a_client_that_gave_up_waiting_had_lost_its_session(setup in custom_setups(with_tokens())) {
-        let trace = Trace::of(setup);
+    fn a_client_that_gave_up_waiting_had_lost_its_session(params in custom_setups(with_tokens())) {
+        let trace = Trace::of(params.setup());
         for (index, event) in trace.events.iter().enumerate() {
             let why = GaveUp::SessionEnded;
             if event.kind != (EventKind::GaveUp { why }) {

@@ -1,11 +1,11 @@
 //! What is true of every run, over random setups.
 
-use crate::support::{custom_setups, linked, said, seconds, setups};
+use crate::support::{Played, custom_setups, linked, run, said, seconds, setups};
+use lock_simulator::link::Params;
 use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
-    Outcome, OutcomeClass, Params, ServiceKind, Setup, SpanKind, Start, Time, Trace, Version,
-    World,
+    Outcome, OutcomeClass, ServiceKind, SpanKind, Start, Time, Version, World,
 };
 use proptest::prelude::*;
 
@@ -38,12 +38,12 @@ fn is_done_to_it(kind: EventKind) -> bool {
 }
 
 /// Any setup, as often with faults of its own as with those of a scenario.
-fn any_setups() -> impl Strategy<Value = Setup> {
+fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
 }
 
 /// A time by which every fault of a run is over.
-fn end_of_faults(trace: &Trace) -> Time {
+fn end_of_faults(trace: &Played) -> Time {
     let begun = |fault: &Fault| match fault.start {
         Start::At(at) => Some(at),
         // An anchor is reached at an event of its client. The fault begins `offset` later.
@@ -53,43 +53,43 @@ fn end_of_faults(trace: &Trace) -> Time {
         }
     };
     let ended = |fault: &Fault| begun(fault).map(|at| at + fault.length());
-    trace.setup.faults().iter().filter_map(ended).max().unwrap_or(Time::ZERO)
+    trace.params.setup().faults.iter().filter_map(ended).max().unwrap_or(Time::ZERO)
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 100, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_same_setup_gives_the_same_trace(setup in any_setups()) {
-        prop_assert_eq!(Trace::of(setup), Trace::of(setup));
+    fn the_same_setup_gives_the_same_trace(params in any_setups()) {
+        prop_assert_eq!(run(params), run(params));
     }
 
     #[test]
     fn events_come_in_order_and_the_run_ends_within_ten_minutes_of_the_last_fault_or_work(
-        setup in any_setups(),
+        params in any_setups(),
     ) {
-        let trace = Trace::of(setup);
+        let trace = run(params);
         prop_assert!(trace.events.is_sorted_by_key(|event| event.at));
         let last_event = trace.events.last().map_or(Time::ZERO, |event| event.at);
         prop_assert!(last_event <= trace.end);
         let written = trace.events.iter().filter_map(|event| match event.kind {
-            EventKind::Read { .. } | EventKind::Woke => Some(event.at + setup.job(event.client()?).work),
+            EventKind::Read { .. } | EventKind::Woke => Some(event.at + params.setup().clients[event.client()?].work),
             _ => None,
         });
         prop_assert!(trace.end <= written.fold(end_of_faults(&trace), Time::max) + seconds(600));
     }
 
     #[test]
-    fn the_number_of_events_is_bounded_by_the_length_of_the_run(setup in any_setups()) {
+    fn the_number_of_events_is_bounded_by_the_length_of_the_run(params in any_setups()) {
         // At the most a client of Redlock tries twenty times a second on seven servers.
-        let trace = Trace::of(setup);
-        let most = (trace.end.as_micros() / 1_000_000 + 1) * u64::from(setup.params().clients);
+        let trace = run(params);
+        let most = (trace.end.as_micros() / 1_000_000 + 1) * u64::from(params.clients);
         prop_assert!(trace.events.len() as u64 <= 400 * most, "{}", trace.events.len());
     }
 
     #[test]
-    fn a_run_goes_on_to_its_limit_unless_every_client_is_done(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn a_run_goes_on_to_its_limit_unless_every_client_is_done(params in any_setups()) {
+        let trace = run(params);
         let over = |client| {
             let own = trace.events.iter().filter(|event| event.client() == Some(client));
             own.map(|event| event.kind).any(|kind| {
@@ -99,10 +99,10 @@ proptest! {
         };
         let early = trace.end < Time::ZERO + crate::support::seconds(600);
         // A lock that is stranded in a pool ends the run too.
-        let is_stranded = setup.params().is_pooled() && !trace.outcome.waiting.is_empty();
-        if early && !is_stranded && !setup.clients().all(over) {
+        let is_stranded = params.profile().is_pooled() && !trace.outcome.waiting.is_empty();
+        if early && !is_stranded && !params.setup().client_ids().all(over) {
             // Many clients that poll many servers reach the limit of steps first.
-            let (mut world, mut judge) = (World::new(setup), Judge::default());
+            let (mut world, mut judge) = (World::new(params.setup()), Judge::default());
             let steps = (0..).take_while(|_| world.step(&mut judge)).count();
             prop_assert_eq!((trace.outcome.ending, steps), (Ending::CutShort, 400_000), "ended at {}", trace.end);
         }
@@ -112,9 +112,9 @@ proptest! {
     }
 
     #[test]
-    fn a_paused_or_dead_client_sends_nothing_and_reports_nothing(setup in any_setups()) {
+    fn a_paused_or_dead_client_sends_nothing_and_reports_nothing(params in any_setups()) {
         let mut states = [Still::Awake; ClientId::MOST];
-        for event in Trace::of(setup).events {
+        for event in run(params).trace.events {
             let Some(client) = event.client() else {
                 continue;
             };
@@ -133,9 +133,9 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_is_done_reports_nothing_more(setup in any_setups()) {
+    fn a_client_that_is_done_reports_nothing_more(params in any_setups()) {
         let mut done = [false; ClientId::MOST];
-        for event in Trace::of(setup).events {
+        for event in run(params).trace.events {
             if let Some(client) = event.client().filter(|_| !is_done_to_it(event.kind)) {
                 prop_assert!(!done[client.index()], "{:?}", event);
                 done[client.index()] = event.kind == EventKind::Finished;
@@ -145,10 +145,10 @@ proptest! {
 
     #[test]
     fn each_client_gets_the_lock_reads_and_writes_once_at_the_most_until_it_begins_again(
-        setup in any_setups(),
+        params in any_setups(),
     ) {
-        let trace = Trace::of(setup);
-        for client in setup.clients() {
+        let trace = run(params);
+        for client in params.setup().client_ids() {
             let own: Vec<EventKind> = trace
                 .events
                 .iter()
@@ -175,13 +175,13 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_obeys_and_checks_writes_only_within_its_promise(setup in any_setups()) {
-        let careful = Params { abort_on_lease_loss: true, check: true, ..*setup.params() };
-        let setup = Setup::new(careful).expect("any client can be careful");
+    fn a_client_that_obeys_and_checks_writes_only_within_its_promise(params in any_setups()) {
+        let careful = Params { abort_on_lease_loss: true, check: true, ..params };
+        let params = careful.checked().expect("any client can be careful");
         let mut judge = Judge::default();
         let mut is_misled = [false; ClientId::MOST];
         let mut paused_after_check = [false; ClientId::MOST];
-        for event in Trace::of(setup).events {
+        for event in run(params).trace.events {
             if let Some(client) = event.client() {
                 let paused = &mut paused_after_check[client.index()];
                 match event.kind {
@@ -189,7 +189,7 @@ proptest! {
                     EventKind::Paused { .. } => *paused = true,
                     // It cannot see through a wall clock that is set back: `clocks.rs` shows that.
                     EventKind::ClockSet { to: Direction::Back, .. } => {
-                        is_misled[client.index()] = setup.params().profile().client_clock == LeaseClock::Wall;
+                        is_misled[client.index()] = params.profile().client_clock == LeaseClock::Wall;
                     }
                     EventKind::WriteSent { .. } if !is_misled[client.index()] => {
                         prop_assert!(judge.may_rely(client) || *paused, "{:?}", event);
@@ -202,18 +202,18 @@ proptest! {
     }
 
     #[test]
-    fn a_judge_who_watches_step_by_step_comes_to_the_outcome_of_the_trace(setup in any_setups()) {
-        let mut world = World::new(setup);
+    fn a_judge_who_watches_step_by_step_comes_to_the_outcome_of_the_trace(params in any_setups()) {
+        let mut world = World::new(params.setup());
         let mut judge = Judge::default();
         while world.step(&mut judge) {}
         let outcome = judge.conclude(world.end());
-        prop_assert_eq!(&outcome, &Trace::of(setup).outcome);
-        prop_assert_eq!(outcome, Outcome::of(setup));
+        prop_assert_eq!(&outcome, &run(params).outcome);
+        prop_assert_eq!(outcome, Outcome::of(params.setup()));
     }
 
     #[test]
-    fn a_world_cloned_halfway_goes_on_like_the_original(setup in any_setups(), steps in 0_usize..400) {
-        let mut world = World::new(setup);
+    fn a_world_cloned_halfway_goes_on_like_the_original(params in any_setups(), steps in 0_usize..400) {
+        let mut world = World::new(params.setup());
         for _ in 0..steps {
             world.step(&mut ());
         }
@@ -221,8 +221,8 @@ proptest! {
     }
 
     #[test]
-    fn a_world_that_is_over_stays_so(setup in any_setups()) {
-        let mut world = World::new(setup);
+    fn a_world_that_is_over_stays_so(params in any_setups()) {
+        let mut world = World::new(params.setup());
         while world.step(&mut ()) {}
         let end = world.now();
         let mut more = Vec::new();
@@ -233,12 +233,12 @@ proptest! {
     }
 
     #[test]
-    fn spans_are_well_formed_and_those_of_one_kind_and_client_do_not_overlap(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn spans_are_well_formed_and_those_of_one_kind_and_client_do_not_overlap(params in any_setups()) {
+        let trace = run(params);
         let mut last_end: Vec<(SpanKind, ClientId, Time)> = Vec::new();
         for span in trace.spans() {
             prop_assert!(span.from <= span.to && span.to <= trace.end, "{:?}", span);
-            prop_assert!(setup.clients().any(|client| client == span.client), "{:?}", span);
+            prop_assert!(params.setup().client_ids().any(|client| client == span.client), "{:?}", span);
             let same = (span.kind, span.client);
             match last_end.iter_mut().find(|(kind, client, _)| (*kind, *client) == same) {
                 Some((.., end)) => {
@@ -251,8 +251,8 @@ proptest! {
     }
 
     #[test]
-    fn the_facts_of_an_outcome_go_together(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn the_facts_of_an_outcome_go_together(params in any_setups()) {
+        let trace = run(params);
         let outcome = &trace.outcome;
         prop_assert!(outcome.late_accepted <= outcome.accepted);
         prop_assert!(outcome.overwritten <= outcome.late_accepted);
@@ -278,14 +278,14 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 30, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_run_has_a_bounded_number_of_whole_sentences(setup in any_setups()) {
-        let trace = Trace::of(setup);
+    fn every_run_has_a_bounded_number_of_whole_sentences(params in any_setups()) {
+        let trace = run(params);
         let lines = words::log(&trace);
-        let faults = setup.faults().len();
+        let faults = params.faults.len();
         // In each further attempt, every server sets a key and ends it.
         let restarts = trace.events.iter().filter(|it| it.kind == EventKind::StartedOver).count();
-        let keys = 2 * restarts * usize::from(setup.servers());
-        let most = 60 * usize::from(setup.params().clients) + 10 * faults + keys;
+        let keys = 2 * restarts * usize::from(params.setup().servers());
+        let most = 60 * usize::from(params.clients) + 10 * faults + keys;
         prop_assert!(lines.len() <= most, "{} lines", lines.len());
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));

@@ -2,16 +2,17 @@
 //! rely on the lock.
 
 use crate::support::{
-    A, B, acquired, at, ending, fates, first, granted, has, linked, millis, run, said, seconds,
+    A, B, Played, acquired, at, ending, fates, first, granted, has, linked, millis, run, said,
+    seconds,
 };
+use lock_simulator::link::{Params, Scenario};
 use lock_simulator::sim::{
-    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, Params, Scenario, ServiceKind,
-    SpanKind, Time, Trace,
+    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
 };
 
 /// A reaches the first `reached` of five servers. Right after it has acquired the lock, `what`
 /// happens to the last `failing` of these.
-fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> Trace {
+fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> Played {
     let cuts = (reached + 1..=5).map(|server| format!("cut:A-redis{server}:0"));
     let fails = (reached - failing + 1..=reached).map(what);
     let faults: Vec<String> = cuts.chain(fails).collect();

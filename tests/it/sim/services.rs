@@ -4,9 +4,9 @@ use crate::support::{
     A, B, PROMPT, acquired, at, ended, fates, first, granted, millis, run, seconds, with_tokens,
     with_values, writes,
 };
+use lock_simulator::link::{Params, Renewal, Scenario};
 use lock_simulator::sim::{
-    Duration, Ended, Event, EventKind, GaveUp, OutcomeClass, Params, Policy, Renewal, Scenario,
-    ServiceKind, Setup, SetupError, Time,
+    Duration, Ended, Event, EventKind, GaveUp, OutcomeClass, Policy, ServiceKind, Time,
 };
 
 #[test]
@@ -61,7 +61,7 @@ fn etcd_renews_no_lease_at_exactly_its_ttl_though_it_is_not_revoked_yet() {
 fn a_service_without_tokens_cannot_have_fencing() {
     for &service in with_values() {
         let params = Params { service, storage: Policy::Fencing, ..Params::default() };
-        assert_eq!(Setup::new(params), Err(SetupError::NoTokens(service)));
+        assert_eq!(params.checked(), None);
         let trace = run(Params { service, ..Params::default() });
         assert!(writes(&trace).iter().all(|(write, _)| write.token.is_none()), "{service:?}");
     }
@@ -71,11 +71,11 @@ fn a_service_without_tokens_cannot_have_fencing() {
 fn a_storage_can_compare_lock_values_only_where_there_are_any() {
     for &service in with_tokens() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };
-        assert_eq!(Setup::new(params), Err(SetupError::NoValues(service)));
+        assert_eq!(params.checked(), None);
     }
     for &service in with_values() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };
-        assert!(Setup::new(params).is_ok(), "{service:?}");
+        assert!(params.checked().is_some(), "{service:?}");
     }
 }
 
@@ -100,15 +100,15 @@ fn a_service_may_grant_another_lease_than_was_asked_for() {
     ] {
         let granted = millis(granted);
         assert_eq!(
-            Setup::new(params).map(|setup| setup.granted_lease()),
-            Ok(granted),
+            params.checked().map(|given| given.setup().granted_lease()),
+            Some(granted),
             "{params:?}"
         );
         assert_eq!(acquired(&run(params), A).2, Time::ZERO + granted, "{params:?}");
     }
     for service in [ServiceKind::Redis, ServiceKind::Redlock, ServiceKind::Chubby] {
-        let setup = Setup::new(Params { service, ..etcd(500) });
-        assert_eq!(setup.map(|setup| setup.granted_lease()), Ok(millis(500)));
+        let given = Params { service, ..etcd(500) }.checked();
+        assert_eq!(given.map(|given| given.setup().granted_lease()), Some(millis(500)));
     }
 }
 

@@ -1,31 +1,32 @@
 //! What each storage policy prevents, in random runs and in chosen cases.
 
 use crate::support::{
-    A, B, custom_setups, ending, fates, has, linked, millis, run, said, seconds, setups,
+    A, B, Played, custom_setups, ending, fates, has, linked, millis, run, said, seconds, setups,
     with_tokens, with_values, writes,
 };
+use lock_simulator::link::{Params, Scenario};
 use lock_simulator::sim::{
-    EventKind, FaultKind, Judge, Observer as _, OutcomeClass, Params, Policy, Refusal, RenewMode,
-    Scenario, ServiceKind, Setup, Token, Trace, Version,
+    EventKind, FaultKind, Judge, Observer as _, OutcomeClass, Policy, Refusal, RenewMode,
+    ServiceKind, Token, Trace, Version,
 };
 use proptest::prelude::*;
 
 /// The same setup with another storage.
-fn with(setup: Setup, storage: Policy, mark: bool) -> Option<Setup> {
-    Setup::new(Params { storage, fence_reads: mark, ..*setup.params() }).ok()
+fn with(params: Params, storage: Policy, mark: bool) -> Option<Params> {
+    Params { storage, fence_reads: mark, ..params }.checked()
 }
 
 /// Whether a single Redis may hand out a token twice: it has forgotten its counter.
-fn tokens_may_repeat(setup: &Setup) -> bool {
+fn tokens_may_repeat(params: &Params) -> bool {
     let forgets =
         |kind| matches!(kind, FaultKind::Failover | FaultKind::Split | FaultKind::Restart);
-    setup.params().service == ServiceKind::Redis
-        && setup.faults().iter().any(|fault| forgets(fault.kind))
+    params.service == ServiceKind::Redis
+        && params.setup().faults.iter().any(|fault| forgets(fault.kind))
 }
 
 /// Whether a careless renewal sets an expired key again. The newer holder then has the older token.
-fn revives_key(trace: &Trace) -> bool {
-    let (params, mut judge) = (trace.setup.params(), Judge::default());
+fn revives_key(trace: &Played) -> bool {
+    let (params, mut judge) = (trace.params, Judge::default());
     (params.service, params.extend) == (ServiceKind::Redis, RenewMode::Naive)
         && trace.events.iter().any(|event| {
             judge.observe(*event);
@@ -38,21 +39,21 @@ proptest! {
 
     #[test]
     fn with_conditional_writes_no_update_is_ever_lost(
-        setup in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        params in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let trace = Trace::of(with(setup, Policy::Conditional, false).expect("always possible"));
+        let trace = Trace::of(with(params, Policy::Conditional, false).expect("always possible").setup());
         prop_assert_eq!(trace.outcome.lost_updates, 0);
     }
 
     #[test]
     fn with_fencing_no_stale_write_replaces_what_a_newer_holder_wrote(
-        setup in prop_oneof![setups(), custom_setups(with_tokens())],
+        params in prop_oneof![setups(), custom_setups(with_tokens())],
     ) {
         for mark in [false, true] {
-            if let Some(fenced) = with(setup, Policy::Fencing, mark)
+            if let Some(fenced) = with(params, Policy::Fencing, mark)
                 && !tokens_may_repeat(&fenced)
             {
-                let trace = Trace::of(fenced);
+                let trace = run(fenced);
                 prop_assert!(trace.outcome.overwritten == 0 || revives_key(&trace));
             }
         }
@@ -63,34 +64,33 @@ proptest! {
     // write, the storage can accept only writes with the same token, and nobody else has that.
     #[test]
     fn with_fencing_and_marks_no_update_is_lost(
-        setup in prop_oneof![setups(), custom_setups(with_tokens())],
+        params in prop_oneof![setups(), custom_setups(with_tokens())],
     ) {
-        if let Some(marked) = with(setup, Policy::Fencing, true)
+        if let Some(marked) = with(params, Policy::Fencing, true)
             && !tokens_may_repeat(&marked)
         {
-            let trace = Trace::of(marked);
+            let trace = run(marked);
             prop_assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (0, 0));
         }
     }
 
     #[test]
     fn with_sequencers_that_chubby_checks_no_late_write_is_ever_accepted(
-        setup in custom_setups(&[ServiceKind::Chubby]),
+        given in custom_setups(&[ServiceKind::Chubby]),
     ) {
-        let sequencer = lock_simulator::sim::SequencerCheck::Checked;
-        let params = Params { storage: Policy::Fencing, sequencer, ..*setup.params() };
-        let trace = Trace::of(Setup::new(params).expect("Chubby has sequencers"));
+        let sequencer = lock_simulator::link::SequencerCheck::Checked;
+        let params = Params { storage: Policy::Fencing, sequencer, ..given };
+        let trace = Trace::of(params.checked().expect("Chubby has sequencers").setup());
         prop_assert_eq!((trace.outcome.late_accepted, trace.outcome.lost_updates), (0, 0));
     }
 
     #[test]
     fn the_storage_refuses_for_the_reason_of_its_policy_and_otherwise_takes_the_write(
-        setup in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        params in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let params = *setup.params();
-        let mut highest = Token::default();
+                let mut highest = Token::default();
         let mut stored = Version::default();
-        for event in Trace::of(setup).events {
+        for event in run(params).trace.events {
             match event.kind {
                 EventKind::WriteAccepted { write, version } => {
                     let token = write.token.unwrap_or_default();
@@ -212,7 +212,7 @@ fn a_new_attempt_does_not_take_the_late_answer_to_an_earlier_read() {
         let link = format!(
             "{check}&renew=off&obey=on&again=on&scenario=custom&faults=delay:storage-A:0:8"
         );
-        let outcome = linked(&link).outcome;
+        let outcome = linked(&link).trace.outcome;
         assert_eq!((outcome.accepted, outcome.lost_updates), (2, 0), "{link}");
     }
 }

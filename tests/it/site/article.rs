@@ -1,9 +1,9 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
 use lock_simulator::explore::table::{cells, column, settings};
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query};
 use lock_simulator::show::words::stored_name;
-use lock_simulator::sim::{Outcome, OutcomeClass, Params, Policy};
+use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
 
 use super::{generated, links};
 
@@ -75,7 +75,7 @@ fn every_run_that_the_article_links_to_ends_as_it_says() {
     for link in links(by_hand).into_iter().filter(|link| !link.starts_with("{{")) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
-        let outcome = Outcome::of(Query::parse(query).0.setup());
+        let outcome = Outcome::of(Query::parse(query).0.params.settled().setup());
         assert_eq!(
             (stored_name(outcome.stored).as_str(), outcome.class()),
             (*stored, *class),
@@ -102,13 +102,14 @@ fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_n
         let of = |storage| {
             let query =
                 settings(&column(&Params::default(), service).into(), service, scenario, storage);
-            Outcome::of(query.setup()).class()
+            Outcome::of(query.params.settled().setup()).class()
         };
         assert_ne!(of(Policy::Conditional), OutcomeClass::Corrupted, "{service:?}, {scenario:?}");
         let is_lost = |(other, scenario)| {
             let query =
                 settings(&column(&Params::default(), other).into(), other, scenario, Policy::Any);
-            other == service && Outcome::of(query.setup()).class() == OutcomeClass::Corrupted
+            other == service
+                && Outcome::of(query.params.settled().setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");
     }

@@ -7,7 +7,7 @@ use lock_simulator::sim::{Outcome, OutcomeClass, Trace};
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 
 fn outcome(query: &str) -> Outcome {
-    Outcome::of(Query::parse(query).0.setup())
+    Outcome::of(Query::parse(query).0.params.settled().setup())
 }
 
 fn incident(label: &str) -> &'static Incident {
@@ -152,7 +152,8 @@ fn the_runs_show_what_the_stories_tell() {
         ),
     ] {
         let Incident { happened: before, remedied: after, .. } = incident(label);
-        let log = |query| words::log_text(&Trace::of(Query::parse(query).0.setup()));
+        let log =
+            |query| words::log_text(&Trace::of(Query::parse(query).0.params.settled().setup()));
         for part in happened {
             assert!(log(before).contains(part), "{label}: {part}");
         }
@@ -181,7 +182,7 @@ fn the_gallery_links_every_run_with_what_became_of_the_data() {
     let gallery = gallery();
     for text in queries() {
         let (run, href) =
-            (Run::of(Query::parse(text).0.setup()), text.replace('&', super::AMPERSAND));
+            (Run::of(Query::parse(text).0.params.settled()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
         let (said, _) = rest.split_once("</a>").expect(text);
         assert!(said.ends_with(&verdict(&run).title), "{said}");

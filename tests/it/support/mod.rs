@@ -7,11 +7,11 @@ pub mod schedules;
 use std::sync::LazyLock;
 
 use lock_simulator::explore::search::{Bounds, Scope};
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query};
 use lock_simulator::show::{Run, verdict};
 use lock_simulator::sim::{
-    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Params, Policy, ServiceKind, Setup,
-    Span, SpanKind, Time, Token, Trace, Workload, Write,
+    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Policy, ServiceKind, Span, SpanKind,
+    Time, Token, Trace, WorkloadKind, Write,
 };
 pub use random::{
     any_setups, custom_setups, long_setups, sample, setups, small_setups, workload_setups,
@@ -27,27 +27,43 @@ pub fn c() -> ClientId {
     ClientId::first(3).last().expect("there are three")
 }
 
+/// A trace, and the parameters that made it.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Played {
+    pub params: Params,
+    pub trace: Trace,
+}
+
+impl std::ops::Deref for Played {
+    type Target = Trace;
+
+    fn deref(&self) -> &Trace {
+        &self.trace
+    }
+}
+
 /// Runs what the test describes.
-pub fn run(params: Params) -> Trace {
-    Trace::of(Setup::new(params).expect("the test's setup is possible"))
+pub fn run(params: Params) -> Played {
+    let params = params.checked().expect("the test's parameters are possible");
+    Played { params, trace: Trace::of(params.setup()) }
 }
 
 /// Runs what a link says.
-pub fn linked(link: &str) -> Trace {
+pub fn linked(link: &str) -> Played {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
-    Trace::of(query.setup())
+    run(query.params)
 }
 
 /// The page's verdict on a run, with plain spaces.
-pub fn said(trace: &Trace) -> String {
-    let verdict = verdict(&Run::new(trace.clone()));
+pub fn said(trace: &Played) -> String {
+    let verdict = verdict(&Run::of(trace.params));
     format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
 }
 
 /// The link of a setup.
-pub fn link(setup: &Setup) -> String {
-    Query::from(*setup.params()).print()
+pub fn link(params: &Params) -> String {
+    Query::from(*params).print()
 }
 
 /// Every service with every policy that it can have.
@@ -65,7 +81,8 @@ fn services_that(are: fn(&Params) -> bool) -> Vec<ServiceKind> {
 
 /// The services that hand out fencing tokens.
 pub fn with_tokens() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(Params::has_tokens));
+    static FOUND: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_that(|it| it.profile().has_tokens));
     &FOUND
 }
 
@@ -84,7 +101,8 @@ pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
 
 /// The services whose clients hold the lock under a random value.
 pub fn with_values() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(Params::has_values));
+    static FOUND: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_that(|it| it.profile().has_values));
     &FOUND
 }
 
@@ -183,18 +201,18 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 }
 
 /// Random runs with every key that are short enough for a search without shortcuts.
-pub fn search_bases() -> impl Iterator<Item = Setup> {
-    let bases = sample(small_setups()).map(|setup| lock_simulator::explore::search::base(&setup));
+pub fn search_bases() -> impl Iterator<Item = Params> {
+    let bases = sample(small_setups()).map(|params| lock_simulator::explore::search::base(&params));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
-    let is_brief = |setup: &Setup| {
+    let is_brief = |params: &Params| {
         // The same goes for services whose takeover takes many steps.
-        let longest = Scope::new(setup, Bounds::default()).longest();
-        setup.params().workload == Workload::Update
-            && (PROMPT.contains(&setup.params().service) || longest <= seconds(15))
-            || setup.params().jitter.is_zero() && longest <= seconds(10)
+        let longest = Scope::new(params, Bounds::default()).longest();
+        params.workload == WorkloadKind::Update
+            && (PROMPT.contains(&params.service) || longest <= seconds(15))
+            || params.jitter.is_zero() && longest <= seconds(10)
     };
-    bases.filter(is_brief).filter(|setup| {
-        let trace = Trace::of(*setup);
+    bases.filter(is_brief).filter(|params| {
+        let trace = Trace::of(params.setup());
         trace.events.len() < 50 && trace.end < at(600_000)
     })
 }

@@ -6,8 +6,9 @@
 //! `schedules.rs` runs its faults from lists instead.
 
 use lock_simulator::explore::search::{Bounds, Scope};
+use lock_simulator::link::Params;
 use lock_simulator::sim::{
-    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Route, Setup, Time, World,
+    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Time, World,
 };
 use stateright::{Checker, HasDiscoveries, Model};
 
@@ -25,7 +26,7 @@ pub const GOES_WRONG: [(&str, &str); 2] = [
 
 /// All runs of a setup with some faults more.
 pub struct Schedules {
-    base: Setup,
+    base: Params,
     bounds: Bounds,
     faults: Vec<Fault>,
 }
@@ -83,7 +84,7 @@ pub struct Checked {
 
 impl Schedules {
     /// The runs with at most so many faults as the bounds say.
-    pub fn new(base: Setup, bounds: Bounds) -> Schedules {
+    pub fn new(base: Params, bounds: Bounds) -> Schedules {
         Schedules { base, bounds, faults: Scope::new(&base, bounds).faults() }
     }
 
@@ -117,7 +118,7 @@ impl Model for Schedules {
     type Action = Action;
 
     fn init_states(&self) -> Vec<State> {
-        let world = World::new(self.base);
+        let world = World::new(self.base.setup());
         let place = world.next_at().map(Place::Step);
         let judge = Judge::default();
         let (begun, open, at_write, taken) = (0, Vec::new(), Vec::new(), 0);

@@ -2,11 +2,13 @@
 
 use std::ops::RangeInclusive;
 
-use lock_simulator::link::{KEYS, Key, Kind, Query, Value};
+use lock_simulator::link::{
+    ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
+    Starts, TokenSource, Value, policies, ranges,
+};
 use lock_simulator::sim::{
-    Anchor, ClientId, ClockSetting, Direction, Duration, Fault, FaultKind, FaultList, Params,
-    Policy, Pool, Ppm, ReleaseMode, RenewMode, Renewal, Restart, Route, Scenario, SequencerCheck,
-    ServerId, ServiceKind, Setup, Start, Starts, Time, TokenSource, Workload, limits,
+    Anchor, ClientId, Duration, Fault, FaultKind, FaultList, Ppm, ReleaseMode, RenewMode,
+    ServiceKind, Start, Time, WorkloadKind,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -101,9 +103,9 @@ prop_compose! {
         clock in choice(ClockSetting::ALL),
         sequencer in choice(SequencerCheck::ALL),
         restart in choice(Restart::ALL),
-        slew in prop_oneof![Just(500), Just(limits::SLEW.end().get())].prop_map(Ppm::new),
-        lag in mostly(Params::default().lag, limits::LAG),
-        lockdelay in mostly(Duration::ZERO, limits::LOCK_DELAY),
+        slew in prop_oneof![Just(500), Just(ranges::SLEW.end().get())].prop_map(Ppm::new),
+        lag in mostly(Params::default().lag, ranges::LAG),
+        lockdelay in mostly(Duration::ZERO, ranges::LOCK_DELAY),
     ) -> Params {
         let care = |rare| if rare == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
         Params {
@@ -136,15 +138,15 @@ prop_compose! {
 prop_compose! {
     fn numbers()(
         options in options(),
-        lease in mostly(Params::default().lease, *limits::LEASE.start()..=Duration::from_secs(120)),
+        lease in mostly(Params::default().lease, *ranges::LEASE.start()..=Duration::from_secs(120)),
         pause in mostly(Params::default().pause, MINUTES),
         work in mostly(Params::default().work, MINUTES),
-        latency in mostly(Params::default().latency, limits::LATENCY),
-        jitter in mostly(Params::default().jitter, limits::LATENCY),
-        tick in mostly(Params::default().tick, limits::TICK),
-        retry in mostly(Params::default().retry, limits::RETRY),
-        clients in limits::CLIENTS,
-        nodes in choice(&limits::NODES),
+        latency in mostly(Params::default().latency, ranges::LATENCY),
+        jitter in mostly(Params::default().jitter, ranges::LATENCY),
+        tick in mostly(Params::default().tick, ranges::TICK),
+        retry in mostly(Params::default().retry, ranges::RETRY),
+        clients in ranges::CLIENTS,
+        nodes in choice(&ranges::NODES),
         seed in any::<u32>(),
     ) -> Params {
         Params {
@@ -163,27 +165,16 @@ prop_compose! {
     }
 }
 
-/// Makes a possible setup of random values: the storage checks nothing if the service does not
-/// support the check, and faults of clients or servers that do not exist are left out.
-fn settle(params: Params) -> Setup {
-    let mut params = params.with_possible_faults();
-    params.resolve_conflicts();
-    if !params.allows(params.storage) {
-        params.storage = Policy::Any;
-    }
-    Setup::new(params).expect("the ranges are those of the setup")
-}
-
 prop_compose! {
     /// One update, with any scenario of its own.
     pub fn setups()(
         numbers in numbers(),
         service in choice(ServiceKind::ALL),
-        scenario in proptest::sample::select([Workload::Update.scenarios(), &[Scenario::Custom]].concat()),
-        storage in choice(Workload::Update.policies()),
+        scenario in proptest::sample::select([Scenario::of(WorkloadKind::Update), &[Scenario::Custom]].concat()),
+        storage in choice(policies(WorkloadKind::Update)),
         faults in fault_lists(),
-    ) -> Setup {
-        settle(Params { service, scenario, storage, faults, ..numbers })
+    ) -> Params {
+        Params { service, scenario, storage, faults, ..numbers }.settled()
     }
 }
 
@@ -193,17 +184,17 @@ prop_compose! {
     pub fn custom_setups(services: &'static [ServiceKind])(
         options in options(),
         service in choice(services),
-        storage in choice(Workload::Update.policies()),
+        storage in choice(policies(WorkloadKind::Update)),
         faults in fault_lists(),
-        clients in limits::CLIENTS,
+        clients in ranges::CLIENTS,
         lease in prop_oneof![2 => Just(5_u64), 1 => 2..8_u64],
         work in prop_oneof![2 => Just(500_u64), 1 => 0..12_000_u64],
         latency in prop_oneof![2 => Just(20_u64), 1 => 0..300_u64],
         jitter in prop_oneof![3 => Just(0_u64), 1 => 0..300_u64],
         lockdelay in prop_oneof![2 => Just(0_u64), 1 => 1..12_u64],
         seed in any::<u32>(),
-    ) -> Setup {
-        settle(Params {
+    ) -> Params {
+        Params {
             service,
             scenario: Scenario::Custom,
             storage,
@@ -216,7 +207,7 @@ prop_compose! {
             lockdelay: Some(Duration::from_secs(lockdelay)),
             seed,
             ..options
-        })
+        }.settled()
     }
 }
 
@@ -252,18 +243,18 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
 }
 
 /// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
-pub fn small_setups() -> impl Strategy<Value = Setup> {
+pub fn small_setups() -> impl Strategy<Value = Params> {
     let values: Vec<_> = KEYS.iter().map(|key| small_value(key)).collect();
     (values, any::<bool>()).prop_map(|(values, is_custom)| {
         let mut query = Query::default();
         KEYS.iter().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
         let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
-        settle(Params { scenario, ..query.params })
+        Params { scenario, ..query.params }.settled()
     })
 }
 
 /// Setups of all kinds but the long ones.
-pub fn any_setups() -> impl Strategy<Value = Setup> {
+pub fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL), small_setups(), workload_setups()]
 }
 
@@ -272,26 +263,26 @@ prop_compose! {
     pub fn workload_setups()(
         small in small_setups(),
         options in proptest::collection::vec(0..4_u8, KEYS.len()),
-    ) -> Setup {
-        let mut query = Query::from(*small.params());
+    ) -> Params {
+        let mut query = Query::from(small);
         let stays = ["service", "workload", "scenario", "faults", "storage"];
         for (key, _) in KEYS.iter().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
             (key.set)(&mut query, key.default());
         }
-        settle(query.params)
+        query.params.settled()
     }
 }
 
 prop_compose! {
     /// The same with lengths of up to 48 hours.
     pub fn long_setups()(
-        setup in workload_setups(),
-        lease in lengths(limits::LEASE),
-        pause in lengths(limits::PAUSE),
-        work in mostly(Params::default().work, limits::WORK),
-        every in lengths(limits::EVERY),
-    ) -> Setup {
-        settle(Params { lease, pause, work, every, ..*setup.params() })
+        params in workload_setups(),
+        lease in lengths(ranges::LEASE),
+        pause in lengths(ranges::PAUSE),
+        work in mostly(Params::default().work, ranges::WORK),
+        every in lengths(ranges::EVERY),
+    ) -> Params {
+        Params { lease, pause, work, every, ..params }.settled()
     }
 }
 

@@ -2,10 +2,10 @@
 //! beginning. Nothing is shared, and nothing is skipped.
 
 use lock_simulator::explore::search::{Bounds, Kinds, Scope};
+use lock_simulator::link::{ClockSetting, Params, ranges};
 use lock_simulator::sim::{
-    Anchor, ClientId, ClockSetting, Direction, Duration, Event, EventKind, Extent, Fault,
-    FaultKind, FaultList, GaveUp, Observer, Outcome, Params, Property, Route, ServerId,
-    ServiceKind, Setup, Start, Time, Trial, World, limits,
+    Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, GaveUp,
+    Observer, Outcome, Property, ServiceKind, Start, Time, Trial, World,
 };
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
@@ -40,7 +40,7 @@ impl Tried {
 /// The size of the first `added` faults of a run, or `None` if one of them does not begin.
 pub fn size(params: Params, added: usize) -> Option<Size> {
     let mut record = Record::default();
-    let mut world = World::new(Setup::new(params).expect("the schedule is possible"));
+    let mut world = World::new(params.checked().expect("the schedule is possible").setup());
     while world.step(&mut record) {}
     let mut begun: Vec<Time> =
         record.begun.iter().filter(|(number, _)| *number < added).map(|(_, at)| *at).collect();
@@ -121,16 +121,16 @@ impl Observer for Record {
 }
 
 impl All {
-    fn setup(&self, added: &[Added]) -> Setup {
+    fn setup(&self, added: &[Added]) -> Params {
         let own = self.base.faults;
         let faults = added.iter().map(|added| added.fault).chain(own.iter().copied());
         let faults = FaultList::of(faults).expect("there is room");
-        Setup::new(Params { faults, ..self.base }).expect("the schedule is possible")
+        Params { faults, ..self.base }.checked().expect("the schedule is possible")
     }
 
     fn record(&self, added: &[Added]) -> Record {
         let mut record = Record::default();
-        let mut world = World::new(self.setup(added));
+        let mut world = World::new(self.setup(added).setup());
         while world.step(&mut record) {
             record.closed = record.closed.or(world.is_closing().then_some(world.now()));
             if record.times.last() != Some(&world.now()) {
@@ -186,7 +186,7 @@ impl All {
             let times = record
                 .times
                 .iter()
-                .filter(|at| **at >= from && **at <= record.closed.unwrap_or(limits::LATEST));
+                .filter(|at| **at >= from && **at <= record.closed.unwrap_or(ranges::LATEST));
             let starts = times.map(|at| (Start::At(*at), *at));
             let stopped = fault
                 .target
@@ -247,13 +247,13 @@ impl All {
         if added.len() > 1 && !(self.begins_at_steps(added) && self.ends_at_steps(added)) {
             return;
         }
-        let setup = self.setup(added);
+        let params = self.setup(added);
         // If a fault does not begin, this is a schedule with one fault fewer.
-        let Some(size) = size(*setup.params(), added.len()) else {
+        let Some(size) = size(params, added.len()) else {
             return;
         };
         self.tried.begun.push(size.1.last().copied().unwrap_or_default());
-        let outcome = Outcome::of(setup);
+        let outcome = Outcome::of(params.setup());
         for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
             let best = &mut self.tried.best[bad as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
@@ -268,13 +268,14 @@ impl All {
 
     /// All that can begin. It leaves out no clock that can be set, even if the search does.
     fn faults(&self, longest: Duration) -> Vec<Fault> {
-        let (setup, scope) = (self.setup(&[]), self.scope());
-        let by_wall_clock = self.base.has_values() || self.base.service == ServiceKind::ShedLock;
+        let (params, scope) = (self.setup(&[]), self.scope());
+        let by_wall_clock =
+            self.base.profile().has_values || self.base.service == ServiceKind::ShedLock;
         let has_clocks = by_wall_clock || self.base.clock == ClockSetting::Slew;
         let by_clients = self.base.service == ServiceKind::ShedLock && !self.base.dbtime;
         let mut faults = Vec::new();
         for kind in self.kinds.iter() {
-            for target in setup.targets(kind) {
+            for target in params.setup().targets(kind) {
                 let is_within_bounds = match kind {
                     FaultKind::Delay => target.writer().is_some(),
                     FaultKind::Jump => has_clocks && target.client().is_some() == by_clients,
@@ -304,7 +305,7 @@ fn closed(added: Added, begun: Time, end: Time) -> Added {
 /// How long a fault is, as far as that makes one run smaller than another.
 pub fn extent(fault: &Fault) -> Duration {
     if fault.extent == Extent::Forever {
-        *limits::FAULT.end()
+        *ranges::FAULT.end()
     } else {
         fault.extent.amount().unwrap_or_default()
     }

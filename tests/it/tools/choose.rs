@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Outcome, OutcomeClass, Params, Setup};
+use lock_simulator::link::{Params, Query};
+use lock_simulator::sim::{Duration, Outcome, OutcomeClass};
 use lock_simulator::tools::choose::{
     Advice, Have, Stake, Syntax, System, Target, choose, highlight,
 };
@@ -88,7 +88,7 @@ fn the_picture_shows_only_a_lock_service_that_the_advice_names() {
 fn the_example_run_loses_no_data_and_repeats_a_job_exactly_where_no_check_is_recommended() {
     for (system, advice) in [500, 5000, 7300, 120_000].into_iter().flat_map(all) {
         let Some(run) = advice.run else { continue };
-        let class = Outcome::of(Setup::new(run).expect("it can be run")).class();
+        let class = Outcome::of(run.checked().expect("it can be run").setup()).class();
         assert_ne!(class, OutcomeClass::Corrupted, "{run:?}");
         assert_eq!(class == OutcomeClass::Duplicated, system.harm == Stake::Time, "{run:?}");
     }
@@ -137,7 +137,7 @@ fn somebody_who_runs_only_postgresql_is_sent_to_no_other_lock_service() {
 
 #[test]
 fn the_timeout_in_code_for_postgresql_outlasts_the_work() {
-    let params = *crate::support::linked("service=postgres&work=40").setup.params();
+    let params = crate::support::linked("service=postgres&work=40").params;
     assert!(
         lock_simulator::tools::choose::timeout(Have::Postgres, &params)
             > params.work + params.pause

@@ -2,34 +2,33 @@
 
 use crate::support::{custom_setups, setups};
 use lock_simulator::link::{
-    Ask, Controls, KEYS, Key, Kind, LONGEST_PRINTED, Notice, Query, Value, View, control_names,
-    schema,
+    Ask, Controls, KEYS, Key, Kind, LONGEST_PRINTED, Notice, Params, Query, Scenario, Starts,
+    Value, View, control_names, ranges, schema,
 };
 use lock_simulator::link::{Quiz, Subject};
 use lock_simulator::sim::{
-    ClientId, Duration, Event, EventKind, FaultList, Params, Policy, Scenario, ServiceKind, Setup,
-    Starts, Trace, limits,
+    ClientId, Duration, Event, EventKind, FaultList, Policy, ServiceKind, Trace,
 };
 use lock_simulator::tools::compare::{self, Against, other_service};
 use proptest::prelude::*;
 
 /// A query with another run to compare with, unless both runs are the same.
-fn beside(run: &Setup, other: &Setup) -> Query {
-    let mut query = Query { params: *run.params(), ..Query::default() };
-    query.put_beside(*other.params());
+fn beside(run: &Params, other: &Params) -> Query {
+    let mut query = Query { params: *run, ..Query::default() };
+    query.put_beside(*other);
     query
 }
 
-fn any_setup() -> impl Strategy<Value = Setup> {
+fn any_setup() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
 }
 
 /// The events of a run. If no lease of its service depends on a wall clock, it leaves out how such
 /// clocks are set.
 fn happenings(query: &Query) -> Vec<Event> {
-    let mut events = Trace::of(query.setup()).events;
+    let mut events = Trace::of(query.params.settled().setup()).events;
     let is_set = |kind| matches!(kind, EventKind::Jumped { .. } | EventKind::Slewed { .. });
-    if !query.params.has_values() {
+    if !query.params.profile().has_values {
         events.retain(|event| !is_set(event.kind));
     }
     events
@@ -62,7 +61,7 @@ proptest! {
     fn a_link_keeps_every_difference_that_matters(run in any_setup(), other in any_setup()) {
         let query = beside(&run, &other);
         let found = query.other().unwrap_or(query);
-        let wanted = Query { params: *other.params(), ..Query::default() };
+        let wanted = Query { params: other, ..Query::default() };
         prop_assert_eq!(happenings(&found), happenings(&wanted), "{}", query.print());
     }
 
@@ -71,15 +70,15 @@ proptest! {
         run in any_setup(),
         before in any_setup(),
     ) {
-        let query = Query { params: *run.params(), ..Query::default() };
-        let service = Against::Service(other_service(run.params().service));
+        let query = Query { params: run, ..Query::default() };
+        let service = Against::Service(other_service(run.service));
         for against in [Against::Check, service, Against::Before] {
-            let offered = against.beside(&query, Some(*before.params()));
+            let offered = against.beside(&query, Some(before));
             // The run before the last change may be the same one.
             if offered.other().is_none() {
                 continue;
             }
-            prop_assert_eq!(offered.setup(), run, "{:?}", against);
+            prop_assert_eq!(offered.params.settled(), run, "{:?}", against);
             let swapped = compare::swapped(&offered).expect("there are two");
             prop_assert_eq!(swapped.setup(), offered.other().expect("there are two").setup());
             let back = compare::swapped(&swapped).expect("there are two");
@@ -190,13 +189,13 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
         }
         Kind::Integer(range) => Value::Number(range.end() - step as u32),
         Kind::Starts => {
-            let start = below(limits::START.end());
+            let start = below(ranges::START.end());
             let clients = ClientId::first(ClientId::MOST);
             Value::Starts(clients.fold(Starts::default(), |all, client| all.with(client, start)))
         }
         Kind::Faults => {
             // No other fault takes more letters.
-            let most = below(limits::FAULT.end());
+            let most = below(ranges::FAULT.end());
             let fault = format!("delay:A-storage:acquired~{most}:{most}");
             let faults = vec![fault; FaultList::MOST].join(",");
             key.kind.parse(&faults).expect("the faults are in range")
@@ -333,6 +332,6 @@ fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
 fn a_lease_that_an_answer_names_is_set_in_both_runs() {
     let mut query = Query::parse("compare=storage:fencing&ask=lease").0;
     let lease = Duration::from_secs(6);
-    query.turn_into(Params { lease, ..*query.setup().params() });
+    query.turn_into(Params { lease, ..query.params.settled() });
     assert_eq!(query.print(), "lease=6&ask=lease&compare=storage:fencing");
 }

@@ -1,13 +1,13 @@
 //! The first difference between two runs.
 
 use crate::support::{custom_setups, setups};
-use lock_simulator::link::Query;
+use lock_simulator::link::{Params, Query};
 use lock_simulator::show::words;
-use lock_simulator::sim::{ServiceKind, Setup, Trace};
+use lock_simulator::sim::{ServiceKind, Trace};
 use lock_simulator::tools::compare::{self, Difference};
 use proptest::prelude::*;
 
-fn any_setup() -> impl Strategy<Value = Setup> {
+fn any_setup() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
 }
 
@@ -17,10 +17,10 @@ proptest! {
 
     #[test]
     fn a_run_differs_from_itself_in_nothing(run in any_setup()) {
-        let mut query = Query { params: *run.params(), ..Query::default() };
-        query.put_beside(*run.params());
+        let mut query = Query { params: run, ..Query::default() };
+        query.put_beside(run);
         prop_assert_eq!(query.view.compare, None);
-        prop_assert_eq!(first_difference(&Trace::of(run), &Trace::of(run)), None);
+        prop_assert_eq!(first_difference(&Trace::of(run.setup()), &Trace::of(run.setup())), None);
     }
 
     #[test]
@@ -28,7 +28,7 @@ proptest! {
         run in any_setup(),
         other in any_setup(),
     ) {
-        let [this, that] = [run, other].map(Trace::of);
+        let [this, that] = [run, other].map(|params| Trace::of(params.setup()));
         let found = first_difference(&this, &that);
         let turned = first_difference(&that, &this);
         prop_assert_eq!(found.map(|found| found.at), turned.map(|found| found.at));
@@ -53,7 +53,7 @@ fn difference(link: &str) -> Option<(String, [Step; 2])> {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
     let other = query.other().unwrap_or(query);
-    let traces = [query, other].map(|query| Trace::of(query.setup()));
+    let traces = [query, other].map(|query| Trace::of(query.params.settled().setup()));
     let found = first_difference(&traces[0], &traces[1])?;
     let step = |place: usize| {
         let lines = words::log(&traces[place]);
@@ -157,7 +157,8 @@ fn a_crash_and_one_more_client_are_differences() {
 fn the_first_difference_is_told_with_both_steps() {
     let tell = |link: &str| {
         let (query, _) = Query::parse(link);
-        let traces = [query, query.other().unwrap_or(query)].map(|query| Trace::of(query.setup()));
+        let traces = [query, query.other().unwrap_or(query)]
+            .map(|query| Trace::of(query.params.settled().setup()));
         let lines = traces.each_ref().map(words::log);
         let told = [(&traces[0], &lines[0][..]), (&traces[1], &lines[1][..])];
         let difference = compare::first_difference(told[0], told[1])?;

@@ -1,13 +1,13 @@
 //! The faults of a run, changed by hand. The run is still possible after each change.
 
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Duration, Params, Scenario, ServiceKind, Setup, Trace};
+use lock_simulator::link::{Params, Query, Scenario};
+use lock_simulator::sim::{Duration, ServiceKind, Trace};
 use lock_simulator::tools::editor::{FaultTimes, nearest, next_fault, slide};
 
 fn times(link: &str) -> FaultTimes {
     let (query, notices) = Query::parse(link);
     assert!(notices.is_empty(), "{link}: {notices:?}");
-    FaultTimes::of(query.setup())
+    FaultTimes::of(query.params.settled())
 }
 
 /// The link of a run, as the page would print it.
@@ -22,9 +22,9 @@ fn a_scenario_and_the_custom_run_that_it_becomes_are_the_same_run() {
             for pause in [0, 3, 8] {
                 let pause = Duration::from_secs(pause);
                 let params = Params { service, scenario, pause, ..Params::default() };
-                let setup = Setup::new(params).expect("a possible run");
-                let custom = Setup::new(setup.as_custom()).expect("a possible run");
-                let (one, other) = (Trace::of(setup), Trace::of(custom));
+                let given = params.checked().expect("a possible run");
+                let custom = given.as_custom().checked().expect("a possible run");
+                let (one, other) = (Trace::of(given.setup()), Trace::of(custom.setup()));
                 assert_eq!(one.events, other.events, "{service:?} {scenario:?} {pause}");
                 assert_eq!(one.outcome, other.outcome, "{service:?} {scenario:?} {pause}");
             }

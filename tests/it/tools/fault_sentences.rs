@@ -1,14 +1,14 @@
 //! Faults as sentences: each of their words can be changed, and every choice leads to a possible
 //! run.
 
-use lock_simulator::link::{Query, faults};
-use lock_simulator::sim::{ClientId, Duration, Node, Params, ServerId, Setup, Time};
+use lock_simulator::link::{Params, Query, faults};
+use lock_simulator::sim::{ClientId, Duration, Node, ServerId, Time};
 use lock_simulator::tools::editor::{
     FaultTimes, Word, next_fault, pressed, reworded, sentence, victims, what_happens,
 };
 
 fn times(link: &str) -> FaultTimes {
-    FaultTimes::of(Query::parse(link).0.setup())
+    FaultTimes::of(Query::parse(link).0.params.settled())
 }
 
 fn list(params: &Params) -> String {
@@ -52,12 +52,12 @@ fn every_word_that_is_offered_leads_to_a_fault_that_says_so() {
         let times = times(&[link, "&scenario=custom&faults=pause:A:0.3:8"].concat());
         for who in victims(&times) {
             let theirs =
-                FaultTimes::of(Setup::new(reworded(&times, 0, Word::Who(who))).expect("a run"));
+                FaultTimes::of((reworded(&times, 0, Word::Who(who))).checked().expect("a run"));
             let offered = what_happens(who, &times);
             assert!(!offered.is_empty(), "{link}: {who:?}");
             for what in 0..offered.len() {
                 let params = reworded(&theirs, 0, Word::What(what));
-                let said = sentence(&FaultTimes::of(Setup::new(params).expect("a run")), 0);
+                let said = sentence(&FaultTimes::of(params.checked().expect("a run")), 0);
                 assert_eq!(said.map(|it| (it.who, it.what)), Some((who, what)), "{offered:?}");
             }
         }
@@ -81,7 +81,7 @@ fn the_button_for_one_more_fault_never_adds_the_same_one_twice() {
     let mut times = times("scenario=normal");
     for _ in 0..3 {
         let params = times.with(next_fault(&times)).expect("there is room");
-        times = FaultTimes::of(Setup::new(params).expect("a run"));
+        times = FaultTimes::of(params.checked().expect("a run"));
     }
     let faults = faults::print(&times.setup().as_custom().faults);
     assert_eq!(faults, "pause:A:0.3:8,pause:B:6:4,pause:B:7:4");

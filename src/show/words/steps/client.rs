@@ -6,7 +6,7 @@ use crate::show::words::names::value;
 use crate::show::words::names::{capital, exact, grouped, instant, list, server_name};
 use crate::sim::{
     ClientId, Direction, Duration, Event, EventKind, GaveUp, LeaseClock, Node, Policy, Ppm,
-    ServerId, Skip, Time, Unlock,
+    Renewing, ServerId, Skip, Time, Vigilance,
 };
 
 impl StepWriter<'_> {
@@ -20,17 +20,17 @@ impl StepWriter<'_> {
                 servers => format!("{me} asks all {servers} servers for the lock."),
             },
             EventKind::Refused { .. } => self.tell_refusal(index)?,
-            EventKind::Acquired { .. } if !self.setup.params().has_lease() => {
-                let scope = if self.setup.params().storage == Policy::Transaction {
+            EventKind::Acquired { .. } if !self.setup.profile().has_lease() => {
+                let scope = if self.setup.check.policy() == Policy::Transaction {
                     "transaction"
                 } else {
                     "connection"
                 };
                 format!("{me} hears that it has the lock, for as long as its {scope} lives.")
             }
-            EventKind::PromiseOver if !self.setup.params().has_lease() => return None,
+            EventKind::PromiseOver if !self.setup.profile().has_lease() => return None,
             EventKind::Acquired { token, value, until } => {
-                let with = match (token, value.filter(|_| self.setup.params().has_values())) {
+                let with = match (token, value.filter(|_| self.setup.profile().has_values)) {
                     (Some(token), _) => format!(", with token {token}"),
                     (None, Some(value)) => format!(", under the random value {value}"),
                     (None, None) => String::new(),
@@ -60,7 +60,7 @@ impl StepWriter<'_> {
                 let over = format!("{me}’s lease is over.");
                 if known.dead
                     || known.in_doubt
-                    || self.setup.job(me).abort_on_lease_loss && !known.paused
+                    || self.setup.clients[me].vigilance == Vigilance::Clock && !known.paused
                 {
                     over
                 } else if known.paused {
@@ -79,7 +79,7 @@ impl StepWriter<'_> {
                  not ask it."
             ),
             EventKind::LearnedLoss { heeded: true, .. }
-                if self.setup.params().is_timed_by_waiters() =>
+                if self.setup.profile().is_timed_by_waiters() =>
             {
                 format!("{me}’s library reports the lost lock only now, at its deadline.")
             }
@@ -95,8 +95,8 @@ impl StepWriter<'_> {
             EventKind::BackInTouch if known.regained => return None,
             EventKind::BackInTouch => format!("{me} is in touch with {service} again."),
             EventKind::Read { value: stored, .. } => {
-                let left = match self.setup.params().storage {
-                    Policy::Fencing if self.setup.params().fence_reads => {
+                let left = match self.setup.check.policy() {
+                    Policy::Fencing if self.setup.check.fences_reads() => {
                         ", leaves its token there,"
                     }
                     Policy::Value => ", leaves its lock value there,",
@@ -125,13 +125,15 @@ impl StepWriter<'_> {
             EventKind::Checked { good: false } => return None,
             EventKind::WriteSent { token, .. } => {
                 let with = token.map(|token| format!(", with token {token}")).unwrap_or_default();
-                let blocks = match self.setup.job(me).blocks_on_write {
+                let blocks = match self.setup.clients[me].renewing == Renewing::UntilWrite {
                     true => " It blocks until the answer comes, so its renewals stop.",
                     false => "",
                 };
                 format!("{me} sends its write{with}.{blocks}")
             }
-            EventKind::WriteAnswered { accepted: true } if !self.setup.params().hold.is_zero() => {
+            EventKind::WriteAnswered { accepted: true }
+                if !self.setup.workload.hold().is_zero() =>
+            {
                 format!("{me} hears that its data is saved.")
             }
             EventKind::WriteAnswered { accepted: true } => {
@@ -194,7 +196,7 @@ impl StepWriter<'_> {
                 };
                 format!("{me} skips job {period}: {why}.")
             }
-            EventKind::Lingers { until } if self.setup.params().service_keeps_hold() => {
+            EventKind::Lingers { until } if self.setup.profile().keeps_hold() => {
                 format!("{me} sets its lock to end at {}, for its minimum hold.", instant(until))
             }
             EventKind::Lingers { until } => {
@@ -207,7 +209,7 @@ impl StepWriter<'_> {
                 format!("{me} is shut down, and releases nothing.")
             }
             EventKind::Releasing
-                if self.setup.params().unlock == Unlock::Early
+                if self.setup.workload.releases_early()
                     && matches!(
                         self.trace.events[..index].last()?.kind,
                         EventKind::WriteSent { .. }
@@ -252,7 +254,7 @@ impl StepWriter<'_> {
             Direction::Back => ("back", "slowly"),
         };
         let what = format!("{me}’s clock is set {to} by {}", exact(by));
-        match (rate, self.setup.params().profile().client_clock) {
+        match (rate, self.setup.profile().client_clock) {
             (Some(rate), _) => {
                 let rate = grouped(rate.get().into());
                 format!("{what}, little by little: it runs {rate} ppm too {slowly}.")
@@ -301,7 +303,7 @@ impl StepWriter<'_> {
             _ => format!(" {me} renews it {more} times more, until {last}{gaps}."),
         };
         let lease = exact(self.setup.granted_lease());
-        if !self.setup.job(me).renew {
+        if self.setup.clients[me].renewing == Renewing::Never {
             // Its session was kept alive while it waited, and is so once more.
             return format!(
                 "{me} renews its lease of {lease}, as it did while it waited. It now ends at {until}, by {me}’s clock."

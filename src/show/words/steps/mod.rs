@@ -116,7 +116,7 @@ impl<'a> StepWriter<'a> {
     }
 
     fn words(&self) -> &'static ServiceWords {
-        service_words(self.setup.params().service)
+        service_words(self.setup.service.kind())
     }
 
     fn service(&self) -> &'static str {

@@ -31,7 +31,7 @@ pub(super) struct Refusals {
 impl Refusals {
     /// All refusals of a run.
     pub fn of(trace: &Trace) -> Vec<Refusals> {
-        let (servers, majority) = (trace.setup.servers(), trace.setup.majority());
+        let (servers, majority) = (trace.setup.servers(), trace.setup.profile().majority());
         let mut judge = Judge::default();
         let mut found: Vec<Refusals> = Vec::new();
         for (event, happened) in trace.events.iter().enumerate() {
@@ -45,7 +45,7 @@ impl Refusals {
                 (won, _) if won >= majority => Why::TooLate,
                 (_, 0) => Why::Unheard,
                 _ if servers > 1 => Why::Minority { won, answered },
-                _ if judge.holds(client) && !trace.setup.params().is_timed_by_waiters() => {
+                _ if judge.holds(client) && !trace.setup.profile().is_timed_by_waiters() => {
                     Why::OwnKey
                 }
                 _ => Why::Taken,

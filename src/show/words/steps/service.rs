@@ -4,7 +4,7 @@ use super::{StepWriter, in_all};
 use crate::show::words::names::{
     actor_name, exact, grouped, instant, list, server_name, too_early,
 };
-use crate::sim::{ClientId, Duration, Ended, Event, EventKind, ServerId, ServiceOption};
+use crate::sim::{ClientId, Duration, Ended, Event, EventKind, Protocol, ServerId};
 
 impl StepWriter<'_> {
     pub(super) fn tell_server(
@@ -17,9 +17,8 @@ impl StepWriter<'_> {
         let name = server_name(server, self.setup);
         let several = self.setup.servers() > 1;
         Some(match event.kind {
-            EventKind::Queued { client, .. }
-            | EventKind::WaiterGone { client, why: Ended::Released }
-                if !self.setup.job(client).waits =>
+            EventKind::Queued { .. } | EventKind::WaiterGone { why: Ended::Released, .. }
+                if self.setup.workload.period().is_some() =>
             {
                 return None;
             }
@@ -36,7 +35,7 @@ impl StepWriter<'_> {
                 return None;
             }
             EventKind::Granted { client, .. }
-                if self.known(client).acquired && self.setup.params().is_timed_by_waiters() =>
+                if self.known(client).acquired && self.setup.profile().is_timed_by_waiters() =>
             {
                 format!(
                     "{client}’s library takes the lock again. {client} never learns that it was gone."
@@ -158,7 +157,7 @@ impl StepWriter<'_> {
                     }
                 }
             }
-            EventKind::Jumped { by } if self.setup.params().goes_by_client_clocks() => format!(
+            EventKind::Jumped { by } if self.setup.profile().goes_by_client_clocks() => format!(
                 "The database’s clock jumps ahead by {}. The lock does not go by it.",
                 exact(by)
             ),
@@ -177,8 +176,8 @@ impl StepWriter<'_> {
                  lease of {} ends up to {} early.",
                 exact(by),
                 grouped(rate.get().into()),
-                exact(self.setup.params().finite_lease()),
-                too_early(self.setup.params().finite_lease(), rate, by)
+                exact(self.setup.profile().finite_lease()),
+                too_early(self.setup.profile().finite_lease(), rate, by)
             ),
             EventKind::LeaderLost => self.words().election.as_ref()?.lost.into(),
             EventKind::LeaderElected => self.words().election.as_ref()?.won.into(),
@@ -202,8 +201,10 @@ impl StepWriter<'_> {
     }
 
     fn is_timed_by_server(&self) -> bool {
-        let params = self.setup.params();
-        params.has_lease() && !params.goes_by_client_clocks() && !params.is_timed_by_waiters()
+        let params = self.setup;
+        params.profile().has_lease()
+            && !params.profile().goes_by_client_clocks()
+            && !params.profile().is_timed_by_waiters()
     }
 
     /// A replica takes over, and whether it knows of the lock.
@@ -213,15 +214,12 @@ impl StepWriter<'_> {
         let forgets = now
             .into_iter()
             .any(|event| matches!(event.kind, EventKind::Ended { why: Ended::Forgotten, .. }));
-        let holder = self.setup.clients().find(|&client| self.judge.holds(client));
+        let holder = self.setup.client_ids().find(|&client| self.judge.holds(client));
         let knows = holder.filter(|_| !forgets);
         let knows =
             knows.map(|client| format!(" It knows of {client}’s lock.")).unwrap_or_default();
         let remark = self.words().promotion.map(|remark| [" ", remark].concat());
-        let lag = self
-            .setup
-            .params()
-            .has_option(ServiceOption::Lag)
+        let lag = matches!(self.setup.profile().protocol, Protocol::Keys(_))
             .then(|| format!(", and is {} behind", exact(behind)));
         format!(
             "The {service} server fails. Its replica takes over{}.{knows}{}",

@@ -2,7 +2,7 @@
 
 use super::StepWriter;
 use crate::show::words::names::value;
-use crate::sim::{Event, EventKind, Policy, Refusal, Unlock};
+use crate::sim::{Event, EventKind, Policy, Refusal};
 
 impl StepWriter<'_> {
     pub(super) fn tell_storage(&self, event: &Event) -> Option<String> {
@@ -19,8 +19,8 @@ impl StepWriter<'_> {
                 };
                 Some(
                     if late
-                        && (self.setup.params().unlock == Unlock::Early
-                            || !self.setup.params().has_lease())
+                        && (self.setup.workload.releases_early()
+                            || !self.setup.profile().has_lease())
                     {
                         format!(
                             "The storage saves {client}’s data, though {client} has no lock any more. {what}"
@@ -35,7 +35,7 @@ impl StepWriter<'_> {
                 )
             }
             EventKind::WriteWaits { client }
-                if self.setup.params().storage == Policy::Transaction =>
+                if self.setup.check.policy() == Policy::Transaction =>
             {
                 Some(format!("The database is down, so {client}’s write waits."))
             }

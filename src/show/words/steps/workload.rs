@@ -1,15 +1,15 @@
 //! Sentences for events that mean something else in a scheduled job, or to a leader.
 
 use super::StepWriter;
-use crate::sim::{Event, EventKind, Refusal, Workload};
+use crate::sim::{Event, EventKind, Refusal, WorkloadKind};
 
 impl StepWriter<'_> {
     /// `None`: the event is told as in a run with one update.
     pub(super) fn tell_workload(&self, event: &Event) -> Option<String> {
-        match self.setup.params().workload {
-            Workload::Update => None,
-            Workload::Cron => self.tell_job(event),
-            Workload::Leader => {
+        match self.setup.workload.kind() {
+            WorkloadKind::Update => None,
+            WorkloadKind::Cron => self.tell_job(event),
+            WorkloadKind::Leader => {
                 let EventKind::WriteAnswered { accepted } = event.kind else { return None };
                 let result = if accepted { "data is saved" } else { "write was refused" };
                 Some(format!("{} hears that its {result}.", event.client()?))

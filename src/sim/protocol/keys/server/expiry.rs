@@ -1,8 +1,7 @@
 //! When a key is over, and by whose clock.
 
 use super::Keys;
-use crate::sim::choice::ClockSetting;
-use crate::sim::clock::ClientClock;
+use crate::sim::clock::{ClientClock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::node::{ClientId, ServerId};
 use crate::sim::time::{Duration, Time};
@@ -18,15 +17,13 @@ impl Keys {
         &mut self,
         id: ServerId,
         by: Duration,
-        how: ClockSetting,
+        slew: Option<Ppm>,
         context: &mut Context,
     ) {
         if let Some(server) = self.servers.get_mut(id.index()) {
-            match how {
-                ClockSetting::Step => server.clock.step(by),
-                ClockSetting::Slew => {
-                    server.clock.slew(context.now, by, context.setup.params().slew);
-                }
+            match slew {
+                None => server.clock.step(by),
+                Some(rate) => server.clock.slew(context.now, by, rate),
             }
         }
         self.check(id, context);

@@ -2,19 +2,18 @@
 
 mod lock_delay;
 
-use super::profile::{Connection, SessionRules};
-use crate::sim::choice::ClockSetting;
-use crate::sim::clock::Clock;
+use crate::sim::clock::{Clock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId, Token};
+use crate::sim::protocol::rules::{Connection, SessionRules};
 use crate::sim::time::{Duration, Time};
 
-pub(super) const SERVICE: Node = Node::Server(ServerId::FIRST);
+pub const SERVICE: Node = Node::Server(ServerId::FIRST);
 
 /// How long the service answers nobody when it has lost its leader.
-pub(super) const ELECTION: Duration = Duration::from_secs(1);
+pub const ELECTION: Duration = Duration::from_secs(1);
 
 /// A client's place in the queue, which lives as long as its session.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -131,17 +130,13 @@ impl Sessions {
 
     /// Sets the clock of the service forward. Nobody can step a monotonic clock, but one that is
     /// slewed runs faster.
-    pub fn set_clock(&mut self, by: Duration, how: ClockSetting, context: &mut Context) {
-        match how {
-            ClockSetting::Step => {}
-            ClockSetting::Slew => {
-                self.clock.slew(context.now, by, context.setup.params().slew);
-                for place in &self.queue {
-                    self.schedule_check(place.client, place.deadline, context);
-                }
-                self.schedule_end_of_delay(context);
-            }
+    pub fn set_clock(&mut self, by: Duration, slew: Option<Ppm>, context: &mut Context) {
+        let Some(rate) = slew else { return };
+        self.clock.slew(context.now, by, rate);
+        for place in &self.queue {
+            self.schedule_check(place.client, place.deadline, context);
         }
+        self.schedule_end_of_delay(context);
     }
 
     /// The service loses its leader. Returns how long it takes until there is another one.

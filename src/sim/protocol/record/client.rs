@@ -1,15 +1,15 @@
 //! The client's side of a lock that is a record: read it, time it, and change it by compare-and-set.
 
-use super::protocol::RenewDeadline;
-use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::clock::{ClientClock, LeaseEnd};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Version};
-use crate::sim::scenario::Job;
-use crate::sim::service::RecordRules;
+use crate::sim::protocol::options::{
+    ANSWER_TIMEOUT, LockEvent, LockOptions, RenewDeadline, at_least_a_round_trip,
+};
+use crate::sim::protocol::rules::RecordRules;
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -32,9 +32,9 @@ struct Observed {
 /// The protocol of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RecordLock {
-    id: ClientId,
-    rules: RecordRules,
-    job: Job,
+    pub id: ClientId,
+    pub options: LockOptions,
+    pub rules: RecordRules,
     renews: bool,
     role: Role,
     identity: Option<LockValue>,
@@ -51,11 +51,11 @@ pub struct RecordLock {
 
 impl RecordLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, job: Job, rules: RecordRules) -> RecordLock {
+    pub fn new(id: ClientId, rules: RecordRules, options: LockOptions) -> RecordLock {
         RecordLock {
             id,
             rules,
-            job,
+            options,
             renews: false,
             role: Role::Candidate,
             identity: None,
@@ -71,14 +71,14 @@ impl RecordLock {
     /// Tries to get the lock.
     pub fn ask(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Asked);
-        (self.role, self.renews, self.tried) = (Role::Candidate, self.job.renew, context.now);
+        (self.role, self.renews, self.tried) = (Role::Candidate, self.options.renews, context.now);
         self.read(context);
     }
 
     /// Tries once to clear its name, if the record had that when it last looked.
     pub fn release(&mut self, context: &mut Context) {
-        let is_cancelled = self.job.leads || self.role == Role::GivenUp;
-        let releases = !is_cancelled || context.setup.params().releases_at_shutdown();
+        let is_cancelled = self.options.until_cancelled || self.role == Role::GivenUp;
+        let releases = !is_cancelled || self.options.releases_when_cancelled;
         self.role = Role::Releasing;
         self.stop_renewing();
         match self.own_record().and(self.identity).filter(|_| releases) {
@@ -102,7 +102,7 @@ impl RecordLock {
             return Some(LockEvent::Lost { assumed: self.own_record().is_some() });
         }
         if timer == Timer::Renew && self.renew_at.take_if(|at| *at <= now).is_some() {
-            self.deadline.start_with(self.id, self.rules.deadline, context);
+            self.deadline.start(self.id, &self.options, context);
             (self.tried, self.has_read) = (now, false);
             match self.own_record() {
                 Some(record) => self.swap(record.version, context),
@@ -127,7 +127,7 @@ impl RecordLock {
         }
         let fits = (reply == Reply::Released) == (self.role == Role::Releasing);
         self.asked.take_if(|open| *open == asked && fits)?;
-        let (now, lease) = (context.now, context.setup.granted_lease());
+        let (now, lease) = (context.now, self.options.lease);
         let expiry = clock.lease_end(now, now + lease);
         match reply {
             Reply::Record { holder, version } => {
@@ -151,7 +151,7 @@ impl RecordLock {
                 self.observed = Some(Observed { holder: self.identity, version, expiry });
                 self.role = Role::Holder;
                 self.deadline.clear();
-                self.schedule_renewal(now + self.rules.retry, context);
+                self.schedule_renewal(now + self.options.interval, context);
                 let until = asked + lease;
                 Some(match renews {
                     true => LockEvent::Extended { until },
@@ -181,14 +181,17 @@ impl RecordLock {
     ) -> Option<LockEvent> {
         match self.role {
             Role::Candidate => {
-                let retry_in = match context.setup.params().unlucky {
+                let retry_in = match self.rules.is_unlucky {
                     true => self.worst_wait(expiry.unwrap_or_default(), context.now),
-                    false => self.rules.retry + context.random.up_to(self.rules.retry_jitter),
+                    false => {
+                        self.options.interval
+                            + context.random.up_to(RecordRules::jitter(self.options.interval))
+                    }
                 };
                 Some(LockEvent::Refused { won: 0, answered, retry_in })
             }
             Role::Holder | Role::GivenUp => {
-                self.schedule_renewal(self.tried + self.rules.retry, context);
+                self.schedule_renewal(self.tried + self.options.interval, context);
                 None
             }
             Role::Releasing => Some(LockEvent::Released),
@@ -198,12 +201,14 @@ impl RecordLock {
     /// Spreads the tries evenly, so that one comes a microsecond before `expiry`. Where no wait
     /// that could be drawn does that, it is the longest one.
     fn worst_wait(&self, expiry: Time, now: Time) -> Duration {
-        let (longest, round_trip) =
-            (self.rules.retry + self.rules.retry_jitter, now.since(self.tried));
+        let (longest, round_trip) = (
+            self.options.interval + RecordRules::jitter(self.options.interval),
+            now.since(self.tried),
+        );
         let left = (expiry - Duration::from_micros(1)).since(self.tried);
         let tries = left.as_micros().div_ceil((longest + round_trip).as_micros());
         let even = (left / tries).saturating_sub(round_trip);
-        if even < self.rules.retry { longest } else { even }
+        if even < self.options.interval { longest } else { even }
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
@@ -226,7 +231,10 @@ impl RecordLock {
 
     fn send(&mut self, request: Request, context: &mut Context) {
         self.await_answer(
-            answer_timeout(ANSWER_TIMEOUT.min(self.rules.retry), context.setup),
+            at_least_a_round_trip(
+                ANSWER_TIMEOUT.min(self.options.interval),
+                self.options.longest_trip,
+            ),
             context,
         );
         let message = Message::Request { request, asked: context.now };

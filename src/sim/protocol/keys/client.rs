@@ -4,16 +4,15 @@
 //! lease. After a failure it unlocks everywhere, and tries again after a random delay. A single
 //! server is a majority of one.
 
-use super::protocol::RenewDeadline;
-use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
-use crate::sim::scenario::Job;
-use crate::sim::service::KeyRules;
-use crate::sim::setup::Setup;
+use crate::sim::protocol::options::{
+    LockEvent, LockOptions, RenewDeadline, answer_timeout, at_least_a_round_trip,
+};
+use crate::sim::protocol::rules::{KeyRules, Polling};
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -38,21 +37,14 @@ struct Round {
 /// The protocol of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct KeyLock {
-    id: ClientId,
-    servers: u8,
-    majority: u8,
-    /// The time to live of a key, less the allowance for drifting clocks.
-    validity: Duration,
-    ttl: Duration,
-    timeout: Duration,
-    answer_timeout: Duration,
-    retry: Duration,
+    pub id: ClientId,
+    pub options: LockOptions,
+    pub rules: KeyRules,
+    pub servers: u8,
     renews: bool,
-    /// Whether it gives up when its lease is over, as `using` of node-redlock does.
-    watches_lease: bool,
+
     deadline: RenewDeadline,
-    /// Whether it repeats a release until every server has answered.
-    insists: bool,
+
     value: Option<LockValue>,
     round: Option<Round>,
     renew_at: Option<Time>,
@@ -60,25 +52,23 @@ pub struct KeyLock {
 
 impl KeyLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, job: Job, rules: KeyRules, setup: &Setup) -> KeyLock {
-        let ttl = setup.granted_lease();
+    pub fn new(id: ClientId, rules: KeyRules, servers: u8, options: LockOptions) -> KeyLock {
         KeyLock {
             id,
-            servers: setup.servers(),
-            majority: setup.majority(),
-            validity: ttl.saturating_sub(rules.drift_allowance),
-            ttl,
-            timeout: answer_timeout(rules.timeout, setup),
-            answer_timeout: answer_timeout(ANSWER_TIMEOUT, setup),
-            retry: setup.params().retry,
-            renews: job.renew,
-            watches_lease: job.leads && setup.params().deadline.is_none(),
+            options,
+            rules,
+            servers,
+            renews: options.renews,
             deadline: RenewDeadline::default(),
-            insists: rules.insists,
             value: None,
             round: None,
             renew_at: None,
         }
+    }
+
+    /// The time to live of a key, less the allowance for drifting clocks.
+    fn validity(&self) -> Duration {
+        self.options.lease.saturating_sub(self.rules.drift_allowance)
     }
 
     /// Asks all servers for the lock.
@@ -111,7 +101,7 @@ impl KeyLock {
             // A timer that fired during a pause is late, and counts all the same.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
                 self.renew_at = None;
-                self.deadline.start(self.id, context);
+                self.deadline.start(self.id, &self.options, context);
                 self.put(Purpose::Renew, context);
                 None
             }
@@ -163,8 +153,9 @@ impl KeyLock {
         self.round = None;
         let [answered, won] = [round.answered, round.agreed].map(|bits| bits.count_ones() as u8);
         let all_answered = answered == self.servers;
-        let until = round.asked + self.validity;
-        let good = won >= self.majority && until > context.now;
+        let until = round.asked + self.validity();
+        let has_majority = won > self.servers / 2;
+        let good = has_majority && until > context.now;
         match round.purpose {
             Purpose::Acquire if good => {
                 self.on_lease(round.asked, context);
@@ -173,31 +164,32 @@ impl KeyLock {
             Purpose::Acquire => {
                 // A server that did not answer may have stored the key all the same, and one that
                 // said yes has stored it, even if too late. ShedLock does not clean up after silence.
-                let params = context.setup.params();
-                if self.servers > 1 || !all_answered && params.has_values() || won > 0 {
+
+                if self.servers > 1 || !all_answered && self.rules.cleans_up || won > 0 {
                     self.send(Purpose::Release, context);
                 }
-                let retry_in = self.retry
-                    + match params.unlucky {
-                        true => self.retry / 4,
-                        false => context.random.up_to(self.retry / 4),
-                    };
+                let Polling { retry, is_unlucky } = self.rules.polling;
+                let retry_in =
+                    retry + if is_unlucky { retry / 4 } else { context.random.up_to(retry / 4) };
                 Some(LockEvent::Refused { won, answered, retry_in })
             }
             Purpose::Renew if good => {
                 self.on_lease(round.asked, context);
                 Some(LockEvent::Extended { until })
             }
-            Purpose::Renew if all_answered && won < self.majority => {
+            Purpose::Renew if all_answered && !has_majority => {
                 self.renew_at = None;
                 self.deadline.clear();
                 Some(LockEvent::Lost { assumed: false })
             }
             Purpose::Renew => {
-                self.schedule_renewal(round.asked + self.answer_timeout, context);
+                self.schedule_renewal(
+                    round.asked + answer_timeout(self.options.longest_trip),
+                    context,
+                );
                 None
             }
-            Purpose::Release if all_answered || !self.insists => Some(LockEvent::Released),
+            Purpose::Release if all_answered || !self.rules.insists => Some(LockEvent::Released),
             Purpose::Release => {
                 self.put(Purpose::Release, context);
                 None
@@ -208,10 +200,11 @@ impl KeyLock {
     /// A request that was sent at `asked` has brought a whole lease.
     fn on_lease(&mut self, asked: Time, context: &mut Context) {
         self.deadline.clear();
-        if self.watches_lease {
-            self.deadline.set(self.id, asked + self.validity, context);
+        // Without a deadline, it gives up when its lease is over, as `using` of node-redlock does.
+        if self.options.until_cancelled && self.options.deadline.is_none() {
+            self.deadline.set(self.id, asked + self.validity(), context);
         }
-        self.schedule_renewal(asked + context.setup.params().interval_for(self.ttl), context);
+        self.schedule_renewal(asked + self.options.interval, context);
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
@@ -225,7 +218,11 @@ impl KeyLock {
     fn put(&mut self, purpose: Purpose, context: &mut Context) {
         let asked = context.now;
         self.round = Some(Round { purpose, asked, answered: 0, agreed: 0, token: None });
-        context.set_timer(self.id, asked + self.timeout, Timer::RoundOver(asked));
+        context.set_timer(
+            self.id,
+            asked + at_least_a_round_trip(self.rules.timeout, self.options.longest_trip),
+            Timer::RoundOver(asked),
+        );
         self.send(purpose, context);
     }
 

@@ -1,40 +1,34 @@
-//! What a client does with the lock: one update, a scheduled job, or a leader's many updates.
+//! The steps of a client under the lock: read, work, write and release.
 
-use super::protocol::LockClient;
 use super::{Client, Phase};
-use crate::sim::choice::Unlock;
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, GaveUp, Skip, Write};
 use crate::sim::event_queue::Timer;
 use crate::sim::fault::Anchor;
 use crate::sim::message::Message;
 use crate::sim::node::{Node, Period};
-use crate::sim::setup::Setup;
+use crate::sim::protocol::LockOptions;
+use crate::sim::setup::Renewing;
 use crate::sim::time::{Duration, Time};
+use crate::sim::workload::{AfterRelease, Task};
 
 /// How long a client waits before it begins again.
 const RESTART_DELAY: Duration = Duration::from_millis(500);
 
-/// How many writes in a row show that a leader is at work.
-const FEW_WRITES: u8 = 3;
-
-/// After so many, a run does not wait for the first renewal of a new and long lease.
-const MANY_WRITES: u8 = 20;
-
 impl Client {
     /// Whether it leads, and has written and renewed since the last fault.
-    pub fn is_established(&self, last_fault: Time, setup: &Setup) -> bool {
+    pub fn is_established(&self, last_fault: Time) -> bool {
         self.phase == Phase::Reading
-            && self.streak >= FEW_WRITES
             && self.hold.is_some_and(|hold| {
-                if let LockClient::Connection(lock) = &self.protocol {
-                    return lock.was_checked_since(last_fault);
+                if let Some(is_checked) = self.protocol.was_checked_since(last_fault) {
+                    return self.task.has_proved_itself(is_checked, false);
                 }
-                let lease = setup.granted_lease();
-                let interval = setup.params().interval_for(lease);
+                let LockOptions { lease, interval, .. } = *self.protocol.options();
                 let is_renewed = hold.until >= last_fault.max(hold.since + interval / 2) + lease;
-                let is_fresh = hold.since >= last_fault && interval <= lease / 2;
-                is_renewed || is_fresh && self.streak >= MANY_WRITES
+                self.task.has_proved_itself(
+                    is_renewed,
+                    hold.since >= last_fault && interval <= lease / 2,
+                )
             })
     }
 
@@ -44,7 +38,7 @@ impl Client {
             return context
                 .emit(Node::Client(self.id), EventKind::Skipped { period, why: Skip::Busy });
         }
-        if self.period.replace(period).is_some() {
+        if std::mem::replace(&mut self.task, Task::Cron(Some(period))).period().is_some() {
             self.begin_attempt(context);
         }
         context.emit(Node::Client(self.id), EventKind::Due { period });
@@ -53,15 +47,15 @@ impl Client {
     }
 
     pub(super) fn skip(&self, why: Skip, context: &mut Context) {
-        if let Some(period) = self.period {
+        if let Some(period) = self.task.period() {
             context.emit(Node::Client(self.id), EventKind::Skipped { period, why });
         }
     }
 
     /// An update begins with a read. A scheduled job reads nothing.
     pub(super) fn begin_work(&mut self, context: &mut Context) {
-        if self.period.is_some() {
-            self.work(self.job.work, context);
+        if self.task.period().is_some() {
+            self.work(self.setup.work, context);
             context.reach(self.id, Anchor::Work);
         } else {
             self.phase = Phase::Reading;
@@ -78,8 +72,8 @@ impl Client {
         }
         let ends = context.now + left;
         // A leader would put the end of the run off for ever.
-        if !self.job.leads {
-            context.faults.extend_horizon(ends + context.setup.params().hold);
+        if let Some(release) = self.workload.release() {
+            context.faults.extend_horizon(ends + release.hold);
         }
         self.phase = Phase::Working { ends };
         context.set_timer(self.id, ends, Timer::WorkDone);
@@ -87,13 +81,12 @@ impl Client {
 
     pub(super) fn read(&self, context: &mut Context) {
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
-        let token = token.filter(|_| context.setup.params().fence_reads);
         let attempt = context.attempts[self.id.index()];
         context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
     }
 
     pub(super) fn finish_work(&mut self, context: &mut Context) {
-        if self.job.check {
+        if self.setup.checks_lease {
             let good = self.hold.is_some() && !self.considers_lease_over(context.now);
             context.emit(Node::Client(self.id), EventKind::Checked { good });
             if !good {
@@ -114,7 +107,7 @@ impl Client {
             return self.work(Duration::ZERO, context);
         }
         self.phase = Phase::Writing;
-        if self.job.blocks_on_write {
+        if self.setup.renewing == Renewing::UntilWrite {
             self.protocol.stop_renewing();
         }
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
@@ -124,11 +117,11 @@ impl Client {
             value,
             base: self.base,
             sent: context.now,
-            period: self.period,
+            period: self.task.period(),
         };
         context.emit(Node::Client(self.id), EventKind::WriteSent { token, base: self.base });
         context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
-        if context.setup.params().unlock == Unlock::Early && !self.job.leads {
+        if self.workload.releases_early() {
             self.release_after_hold(context);
         }
     }
@@ -147,45 +140,40 @@ impl Client {
         if let Some(accepted) = accepted {
             context.emit(Node::Client(self.id), EventKind::WriteAnswered { accepted });
         }
-        match accepted {
-            _ if self.phase == Phase::Draining => self.release(context),
-            _ if self.job.leads => {
-                self.streak =
-                    if accepted == Some(true) { self.streak.saturating_add(1) } else { 0 };
-                self.begin_work(context);
-                self.stop_if_lease_over(context);
-            }
-            Some(accepted) => {
-                self.has_failed |= !accepted;
-                self.release_after_hold(context);
-            }
-            None => self.give_up(GaveUp::Unanswered, context),
+        if self.phase == Phase::Draining {
+            return self.release(context);
+        }
+        self.task.note_answer(accepted);
+        if self.workload.release().is_none() {
+            self.begin_work(context);
+            self.stop_if_lease_over(context);
+        } else if accepted.is_some() {
+            self.release_after_hold(context);
+        } else {
+            self.give_up(GaveUp::Unanswered, context);
         }
     }
 
     fn release_after_hold(&mut self, context: &mut Context) {
-        let params = context.setup.params();
         // A service that keeps the hold itself never keeps it beyond the lease.
-        let length = if params.service_keeps_hold() && !self.job.renew {
-            params.hold.min(params.lease)
-        } else {
-            params.hold
-        };
+        let LockOptions { lease, renews, .. } = *self.protocol.options();
+        let longest = if self.protocol.keeps_hold() && !renews { lease } else { Duration::FOREVER };
+        let length = self.workload.hold().min(longest);
         let until = self.hold.map_or(context.now, |hold| hold.since + length);
         if until <= context.now {
             return self.release(context);
         }
         (self.phase, self.hold) = (Phase::Lingering, None);
         context.emit(Node::Client(self.id), EventKind::Lingers { until });
-        if context.setup.params().service_keeps_hold() {
+        if self.protocol.keeps_hold() {
             return self.release(context);
         }
         context.set_timer(self.id, until, Timer::HoldOver);
     }
 
     pub(super) fn give_up(&mut self, why: GaveUp, context: &mut Context) {
-        self.has_failed = true;
-        let resigns = self.job.leads && self.hold.is_some();
+        self.task.note_failure();
+        let resigns = self.workload.kind().keeps_lock() && self.hold.is_some();
         let why = if resigns { GaveUp::Resigned } else { why };
         context.emit(Node::Client(self.id), EventKind::GaveUp { why });
         if resigns && self.phase == Phase::Writing {
@@ -197,36 +185,29 @@ impl Client {
 
     /// The client has nothing left at the lock service.
     pub(super) fn on_released(&mut self, context: &mut Context) {
-        let is_standby = self.job.leads && self.hold.is_none();
-        let retries = self.has_failed && (self.restarts_left > 0 || is_standby);
-        if !self.is_stopping && self.period.is_some() {
-            self.phase = Phase::Idle;
-        } else if !self.is_stopping && retries {
-            self.start_over(context);
-        } else {
-            context.emit(Node::Client(self.id), EventKind::Finished);
-            self.phase = Phase::Done;
+        match self.task.end_attempt(self.hold.is_some()) {
+            AfterRelease::AwaitPeriod if !self.is_stopping => self.phase = Phase::Idle,
+            AfterRelease::StartOver if !self.is_stopping => self.start_over(context),
+            AfterRelease::AwaitPeriod | AfterRelease::StartOver | AfterRelease::Finish => {
+                context.emit(Node::Client(self.id), EventKind::Finished);
+                self.phase = Phase::Done;
+            }
         }
     }
 
-    /// Begins again after a while. A leader can do so any number of times.
+    /// Begins again after a while.
     fn start_over(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::StartedOver);
         self.begin_attempt(context);
         let at = context.now + RESTART_DELAY;
         context.set_timer(self.id, at, Timer::Ask);
         self.phase = Phase::StartingOver { at };
-        self.restarts_left -= u8::from(!self.job.leads);
     }
 
     /// Each attempt has a session or a lock value of its own.
     fn begin_attempt(&mut self, context: &mut Context) {
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
-        match &mut self.protocol {
-            // The process lives on between two periods, and has to remember what it has seen.
-            LockClient::Record(_) if !self.job.waits => {}
-            protocol => *protocol = LockClient::new(self.id, self.job, context.setup),
-        }
-        (self.hold, self.has_failed, self.streak) = (None, false, 0);
+        self.protocol.begin_attempt();
+        self.hold = None;
     }
 }

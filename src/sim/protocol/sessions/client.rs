@@ -1,16 +1,13 @@
 //! The client’s side of a lock with a queue: etcd, ZooKeeper, Chubby and Consul.
 
-use super::protocol::RenewDeadline;
-use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
-use crate::sim::scenario::Job;
-use crate::sim::service::{Connection, SessionRules};
-use crate::sim::setup::Setup;
-use crate::sim::time::{Duration, Time};
+use crate::sim::protocol::options::{LockEvent, LockOptions, RenewDeadline, answer_timeout};
+use crate::sim::protocol::rules::{Connection, SessionRules};
+use crate::sim::time::Time;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum SessionState {
@@ -29,14 +26,13 @@ enum SessionState {
 /// The protocol of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionLock {
-    id: ClientId,
-    rules: SessionRules,
-    lease: Duration,
-    answer_timeout: Duration,
+    pub id: ClientId,
+    pub options: LockOptions,
+    pub rules: SessionRules,
+
     /// Whether it goes on renewing once it holds the lock. While it waits it always does.
     renews: bool,
-    /// Whether it stays in the queue. Otherwise it leaves at once, as etcd's `TryLock` does.
-    waits: bool,
+
     deadline: RenewDeadline,
     stage: SessionState,
     /// The token that came with the place in the queue.
@@ -64,14 +60,12 @@ pub struct SessionLock {
 
 impl SessionLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, job: Job, rules: SessionRules, setup: &Setup) -> SessionLock {
+    pub fn new(id: ClientId, rules: SessionRules, options: LockOptions) -> SessionLock {
         SessionLock {
             id,
             rules,
-            lease: setup.granted_lease(),
-            answer_timeout: answer_timeout(ANSWER_TIMEOUT, setup),
-            renews: job.renew,
-            waits: job.waits,
+            options,
+            renews: options.renews,
             deadline: RenewDeadline::default(),
             stage: SessionState::Asking,
             token: None,
@@ -103,9 +97,9 @@ impl SessionLock {
         if self.stage == SessionState::Asking && self.repeat_at.is_none() {
             context.emit(Node::Client(self.id), EventKind::Asked);
         }
-        self.repeat_at = Some(context.now + self.answer_timeout);
-        let timer = if self.waits { Timer::Ask } else { Timer::RoundOver(context.now) };
-        context.set_timer(self.id, context.now + self.answer_timeout, timer);
+        self.repeat_at = Some(context.now + answer_timeout(self.options.longest_trip));
+        let timer = if self.options.waits { Timer::Ask } else { Timer::RoundOver(context.now) };
+        context.set_timer(self.id, context.now + answer_timeout(self.options.longest_trip), timer);
         self.send(request, context);
     }
 
@@ -114,7 +108,11 @@ impl SessionLock {
         self.stage = SessionState::Releasing;
         self.renew_at = None;
         if self.reconnect_at.is_none() {
-            context.set_timer(self.id, context.now + self.answer_timeout, Timer::RepeatRelease);
+            context.set_timer(
+                self.id,
+                context.now + answer_timeout(self.options.longest_trip),
+                Timer::RepeatRelease,
+            );
             self.send(Request::Release(LockValue::default()), context);
         }
     }
@@ -128,8 +126,7 @@ impl SessionLock {
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         let now = context.now;
-        let has_deadline =
-            self.stage == SessionState::Holding && context.setup.params().deadline.is_some();
+        let has_deadline = self.stage == SessionState::Holding && self.options.deadline.is_some();
         if has_deadline && timer == Timer::Deadline && self.deadline.has_passed(now) {
             return self.lose(true, context);
         }
@@ -192,7 +189,7 @@ impl SessionLock {
             // Chubby's library lets no call return while the client is in jeopardy: by then the
             // session may be over, and the lock with it.
             (Reply::Granted(_), SessionState::Queued)
-                if self.alive_at + self.lease <= context.now =>
+                if self.alive_at + self.options.lease <= context.now =>
             {
                 self.confirm(context);
                 None
@@ -210,9 +207,13 @@ impl SessionLock {
                 } else if self.renew_at.is_some() {
                     self.renew(context);
                 }
-                Some(LockEvent::Acquired { token, value: None, until: self.alive_at + self.lease })
+                Some(LockEvent::Acquired {
+                    token,
+                    value: None,
+                    until: self.alive_at + self.options.lease,
+                })
             }
-            (Reply::Queued(_), SessionState::Asking) if !self.waits => {
+            (Reply::Queued(_), SessionState::Asking) if !self.options.waits => {
                 Some(LockEvent::Declined(Skip::Refused))
             }
             (Reply::Queued(token), SessionState::Asking) => {
@@ -253,7 +254,7 @@ impl SessionLock {
         if self.stage == SessionState::Holding && !holds && asked >= self.held_since {
             return self.lose(false, context);
         }
-        let until = self.alive_at + self.lease;
+        let until = self.alive_at + self.options.lease;
         (self.stage == SessionState::Holding).then_some(LockEvent::Extended { until })
     }
 
@@ -272,12 +273,12 @@ impl SessionLock {
 
     /// When the library says that it has lost touch, if it ever does and hears nothing before.
     fn doubt_at(&self) -> Option<Time> {
-        self.rules.doubt.map(|doubt| doubt.after(self.alive_at, self.heard_at, self.lease))
+        self.rules.doubt.map(|doubt| doubt.after(self.alive_at, self.heard_at, self.options.lease))
     }
 
     /// When it assumes that the session is lost.
     fn given_up_at(&self) -> Time {
-        self.rules.given_up.after(self.alive_at, self.heard_at, self.lease)
+        self.rules.given_up.after(self.alive_at, self.heard_at, self.options.lease)
     }
 
     /// Whether a library that looks after its connection has heard nothing on it for too long. One
@@ -285,7 +286,7 @@ impl SessionLock {
     fn is_silent(&self, now: Time) -> bool {
         let closes = matches!(self.rules.connection, Connection::Closed { .. });
         let heard = self.heard_at.max(self.connected_at);
-        let due = self.rules.doubt.map(|doubt| doubt.after(heard, heard, self.lease));
+        let due = self.rules.doubt.map(|doubt| doubt.after(heard, heard, self.options.lease));
         closes
             && self.renew_at.is_some()
             && self.reconnect_at.is_none()
@@ -351,14 +352,18 @@ impl SessionLock {
 
     fn renew(&mut self, context: &mut Context) {
         if self.stage == SessionState::Holding {
-            self.deadline.start(self.id, context);
+            self.deadline.start(self.id, &self.options, context);
         }
         if self.reconnect_at.is_some() {
             return;
         }
         self.renewal_asked = Some(context.now);
-        self.renew_at = Some(context.now + self.answer_timeout);
-        context.set_timer(self.id, context.now + self.answer_timeout, Timer::Renew);
+        self.renew_at = Some(context.now + answer_timeout(self.options.longest_trip));
+        context.set_timer(
+            self.id,
+            context.now + answer_timeout(self.options.longest_trip),
+            Timer::Renew,
+        );
         self.send(Request::Renew(LockValue::default()), context);
     }
 
@@ -368,7 +373,7 @@ impl SessionLock {
             self.renew_at = None;
             return;
         }
-        let at = (self.alive_at + context.setup.params().interval_for(self.lease)).max(context.now);
+        let at = (self.alive_at + self.options.interval).max(context.now);
         self.renew_at = Some(at);
         context.set_timer(self.id, at, Timer::Renew);
     }

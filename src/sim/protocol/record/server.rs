@@ -1,12 +1,11 @@
 //! A record that clients change by compare-and-set. The server has no timers.
 
-use super::profile::RecordRules;
-use super::sessions::{ELECTION, SERVICE};
-use crate::sim::choice::ReleaseMode;
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, Token, Version};
+use crate::sim::protocol::rules::{RecordRules, ReleaseMode};
+use crate::sim::protocol::sessions::server::{ELECTION, SERVICE};
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::{Duration, Extent, Fault, Ppm, Start, Time};
+use crate::sim::{ClientId, Duration, Extent, Fault, Ppm, Start, Time};
 
 /// 48 hours, in milliseconds.
 const LONGEST: u64 = 48 * 3_600_000;
@@ -33,7 +33,7 @@ pub const SLEW: RangeInclusive<Ppm> = RangeInclusive::new(Ppm::new(1), Ppm::new(
 /// The delay before another try.
 pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
 /// The number of clients.
-pub const CLIENTS: RangeInclusive<u8> = 2..=super::ClientId::MOST as u8;
+pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MOST as u8;
 /// The numbers of servers that Redlock can have; odd, so that a majority is clear.
 pub const NODES: [u8; 3] = [3, 5, 7];
 /// The latest start of a fault.

@@ -1,8 +1,7 @@
 //! When each client asks for the lock.
 
-use super::limits;
-use super::node::ClientId;
-use super::time::{Duration, Time};
+use super::ranges;
+use crate::sim::{ClientId, Duration, Time};
 
 /// How long after one client the next one asks by default.
 const STAGGER: Duration = Duration::from_millis(250);
@@ -25,17 +24,12 @@ impl Starts {
 
     /// The same with all clients later by `by`, but none beyond its limit.
     pub fn later(self, by: Duration) -> Starts {
-        Starts(self.0.map(|start| (start + by).min(*limits::START.end())))
+        Starts(self.0.map(|start| (start + by).min(*ranges::START.end())))
     }
 
     /// All of them, as times since the run began.
     pub fn iter(&self) -> std::slice::Iter<'_, Duration> {
         self.0.iter()
-    }
-
-    /// Whether all of them are within their limits.
-    pub(crate) fn are_in_range(&self) -> bool {
-        self.iter().all(|start| limits::START.contains(start))
     }
 }
 

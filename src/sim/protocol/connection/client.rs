@@ -3,15 +3,12 @@
 //! A request is repeated until it is answered. That stands for the retransmissions of TCP, in both
 //! directions, so the repeats become rarer with time.
 
-use super::protocol::RenewDeadline;
-use super::{ANSWER_TIMEOUT, LockEvent, answer_timeout};
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId};
-use crate::sim::scenario::Job;
-use crate::sim::service::ConnectionRules;
+use crate::sim::protocol::options::{LockEvent, LockOptions, RenewDeadline, answer_timeout};
 use crate::sim::time::{Duration, Time};
 
 /// The longest time between two retransmissions on Linux (`TCP_RTO_MAX`).
@@ -35,9 +32,8 @@ enum Stage {
 /// The protocol of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionLock {
-    id: ClientId,
-    job: Job,
-    rules: ConnectionRules,
+    pub id: ClientId,
+    pub options: LockOptions,
     stage: Stage,
     /// When the stage began.
     since: Time,
@@ -54,11 +50,10 @@ pub struct ConnectionLock {
 
 impl ConnectionLock {
     /// The protocol of a client that has not asked yet.
-    pub fn new(id: ClientId, job: Job, rules: ConnectionRules) -> ConnectionLock {
+    pub fn new(id: ClientId, options: LockOptions) -> ConnectionLock {
         ConnectionLock {
             id,
-            job,
-            rules,
+            options,
             stage: Stage::Closed,
             since: Time::ZERO,
             opened: Time::ZERO,
@@ -108,7 +103,7 @@ impl ConnectionLock {
             return Some(LockEvent::Lost { assumed: true });
         }
         self.send_at.take_if(|at| timer == Timer::Renew && *at <= context.now)?;
-        if self.stage == Stage::Locking && !self.job.waits {
+        if self.stage == Stage::Locking && !self.options.waits {
             return Some(LockEvent::Declined(Skip::Unanswered));
         }
         self.send(context);
@@ -158,8 +153,8 @@ impl ConnectionLock {
 
     fn hold(&mut self, context: &mut Context) {
         self.enter(Stage::Holding, context.now);
-        if self.job.renew {
-            self.send_after(context.setup.params().interval_for(Duration::FOREVER), context);
+        if self.options.renews {
+            self.send_after(self.options.interval, context);
         }
     }
 
@@ -172,13 +167,13 @@ impl ConnectionLock {
             Stage::Holding => {
                 backoff = Duration::ZERO;
                 self.checking.get_or_insert(context.now);
-                self.deadline.start_with(self.id, self.rules.deadline, context);
+                self.deadline.start(self.id, &self.options, context);
                 Request::Renew(LockValue::default())
             }
             Stage::Unlocking => Request::Release(LockValue::default()),
             Stage::Closing => Request::Close,
         };
-        self.send_after(answer_timeout(ANSWER_TIMEOUT, context.setup).max(backoff), context);
+        self.send_after(answer_timeout(self.options.longest_trip).max(backoff), context);
         let message = Message::Request { request, asked: self.opened };
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
     }

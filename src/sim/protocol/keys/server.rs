@@ -5,8 +5,6 @@
 
 mod expiry;
 
-use super::profile::KeyRules;
-use crate::sim::choice::{ReleaseMode, RenewMode};
 use crate::sim::clock::{ClientClock, Clock};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
@@ -14,6 +12,7 @@ use crate::sim::event_queue::Scheduled;
 use crate::sim::fault::{FaultKind, Target};
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
+use crate::sim::protocol::rules::{KeyRules, ReleaseMode, RenewMode};
 use crate::sim::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -91,13 +90,13 @@ pub struct Keys {
 
 impl Keys {
     /// This many servers, without keys.
-    pub fn new(rules: KeyRules, servers: u8, clients: u8, ttl: Duration) -> Keys {
+    pub fn new(rules: KeyRules, servers: u8, clients: u8, ttl: Duration, hold: Duration) -> Keys {
         let next_token = rules.counts.then_some(Token::FIRST);
         let known = Memory { key: None, next_token };
         Keys {
             servers: vec![Server::default(); usize::from(servers)],
             ttl,
-            hold: rules.hold,
+            hold: if rules.keeps_hold { hold } else { Duration::ZERO },
             client_clocks: vec![
                 ClientClock::default();
                 if rules.client_time { clients.into() } else { 0 }

@@ -3,13 +3,13 @@
 //! Every message of a connection carries the time at which that was opened. So a repeated request
 //! has no second effect, as with TCP.
 
-use super::profile::ConnectionRules;
-use super::sessions::SERVICE;
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind, Write};
 use crate::sim::event_queue::Scheduled;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId};
+use crate::sim::protocol::rules::ConnectionRules;
+use crate::sim::protocol::sessions::server::SERVICE;
 use crate::sim::time::{Duration, Time};
 
 /// What the server knows of a client.
@@ -29,6 +29,8 @@ struct Peer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Connections {
     rules: ConnectionRules,
+    /// Whether clients wait for the lock. Otherwise they call `pg_try_advisory_lock`.
+    has_queue: bool,
     peers: Vec<Peer>,
     /// Who got the lock last, unless it is free.
     holder: Option<ClientId>,
@@ -39,9 +41,10 @@ pub struct Connections {
 
 impl Connections {
     /// A server without connections.
-    pub fn new(rules: ConnectionRules) -> Connections {
+    pub fn new(rules: ConnectionRules, has_queue: bool) -> Connections {
         Connections {
             rules,
+            has_queue,
             peers: vec![Peer::default(); ClientId::MOST],
             holder: None,
             depth: 0,
@@ -164,7 +167,7 @@ impl Connections {
                 context.emit(SERVICE, EventKind::Ended { client: holder, why: Ended::Shared });
                 self.grant(client, context);
             }
-            Some(_) if context.setup.job(client).waits => {
+            Some(_) if self.has_queue => {
                 self.queue.push(client);
                 context.emit(SERVICE, EventKind::Queued { client, token: None });
             }

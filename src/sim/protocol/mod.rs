@@ -1,0 +1,18 @@
+//! How clients and lock servers talk. A protocol knows neither the workload nor the storage.
+
+mod client;
+mod connection;
+mod keys;
+mod options;
+mod record;
+mod rules;
+mod server;
+mod sessions;
+
+pub use client::LockClient;
+pub use options::{LockEvent, LockOptions, answer_timeout};
+pub use rules::{
+    Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,
+    RenewMode, SessionRules, Since,
+};
+pub use server::LockService;
