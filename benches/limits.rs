@@ -1,7 +1,7 @@
 //! How long the limits of a lock take: `cargo bench --bench limits`.
 
 use divan::Bencher;
-use lock_simulator::explore::limits::Report;
+use lock_simulator::analysis::limits::Report;
 use lock_simulator::link::Query;
 
 fn main() {

@@ -4,8 +4,9 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
+use lock_simulator::analysis::Run;
 use lock_simulator::link::{Params, Query, ranges};
-use lock_simulator::show::{self, Scene, Theme, file};
+use lock_simulator::picture::{Scene, Theme, file};
 use lock_simulator::sim::{Judge, Outcome, ServiceKind, Trace, World};
 
 /// The width of the picture, in pixels.
@@ -39,7 +40,7 @@ fn traced(bencher: Bencher) {
 
 #[divan::bench]
 fn traced_and_told(bencher: Bencher) {
-    each_run(bencher, |params| show::words::log(&Trace::of(params.setup())));
+    each_run(bencher, |params| lock_simulator::text::log(&Run::of(params)));
 }
 
 /// What is drawn: the default run, runs with as much in them as a reader is likely to set, and one

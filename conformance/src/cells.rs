@@ -1,6 +1,6 @@
 //! Which runs there are: every service, scenario and storage policy, with two lengths of leases.
 
-use lock_simulator::explore::table;
+use lock_simulator::analysis::table;
 use lock_simulator::link::{Params, Query, Scenario, ServiceOption};
 use lock_simulator::sim::{Duration, Policy, ServiceKind, WorkloadKind};
 
@@ -20,7 +20,7 @@ pub enum Scale {
 }
 
 impl Scale {
-    /// Both.
+    /// Every scale that is tried.
     pub const ALL: [Scale; 2] = [Scale::Usual, Scale::Short];
 
     fn of(self, params: Params) -> Params {

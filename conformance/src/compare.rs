@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use lock_simulator::conformance::{Difference, RunResult};
-use lock_simulator::show::words::{actor_name, stored_name};
+use lock_simulator::link::Params;
 use lock_simulator::sim::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
+use lock_simulator::text::{actor_name, stored_name};
 
 use crate::lengths::{Length, lengths};
 use crate::run::Observed;
-use lock_simulator::link::Params;
 
 /// How two runs compare.
 pub struct Comparison {

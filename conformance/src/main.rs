@@ -32,7 +32,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Parser, Subcommand};
 use lock_simulator::conformance::{Results, Tally};
 use lock_simulator::link::Query;
-use lock_simulator::show::words;
+use lock_simulator::text;
 
 use run::Shared;
 use sandbox::Sandbox;
@@ -182,7 +182,7 @@ async fn one(query: &str) -> Result<()> {
         Ok(Shared::new(servers.into()))
     };
     let observed = run::run(&sandbox, params, "lock", servers).await?;
-    println!("{}", words::log_text(&observed.trace).trim_end());
+    println!("{}", log_text(&Run::from_trace(params, observed.trace.clone())).trim_end());
     let complaints = compare::compare(&compare::model(params), &observed).complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));

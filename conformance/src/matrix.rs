@@ -7,8 +7,8 @@ use anyhow::Result;
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use lock_simulator::conformance::{CellResult, Difference, LengthResult, RunResult};
 use lock_simulator::link::Query;
-use lock_simulator::show::words::stored_name;
 use lock_simulator::sim::Trace;
+use lock_simulator::text::stored_name;
 use tokio::sync::OnceCell;
 
 use crate::compare::{Comparison, compare};

@@ -146,7 +146,7 @@ pub enum ClientEventKind {
     },
     /// It stops without having written.
     GaveUp {
-        /// Why.
+        /// What made it stop.
         why: Why,
     },
     /// It gives the lock back.

@@ -11,18 +11,18 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
-use super::animation::Animation;
-use super::answers::Answers;
-use super::browser;
-use super::choose::Choose;
-use super::compare::Compare;
 use super::course::Course;
-use super::faults::Faults;
-use super::options::{Also, Options};
-use super::page::Page;
-use super::service_table::ServiceTable;
-use super::share::Share;
-use super::steps::Steps;
+use super::shared::animation::Animation;
+use super::shared::browser;
+use super::shared::compare::Compare;
+use super::shared::faults::Faults;
+use super::shared::options::{Also, Options};
+use super::shared::page::Page;
+use super::shared::share::Share;
+use super::shared::steps::Steps;
+use super::simulator::answers::Answers;
+use super::simulator::choose::Choose;
+use super::simulator::service_table::ServiceTable;
 
 /// Makes a function that puts a view in the place of what an element shows. Its error says that the
 /// chunk could not be fetched; the next call tries again. Chunks with the same file are fetched together.

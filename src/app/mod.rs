@@ -1,110 +1,33 @@
 //! The page, as Leptos components.
 //!
-//! Components show what the pure functions of [`show`](crate::show) say, and hand on what a reader
+//! Components show what the pure functions of `text` and `picture` say, and hand on what a reader
 //! does to the `Page`. The same components make the first screen’s HTML in advance.
 
-mod animation;
-mod answers;
-mod background;
-mod below;
-mod browser;
-mod canvas;
-mod caption;
-mod choose;
-mod commands;
-mod compare;
 mod course;
-mod download;
-mod embed;
-mod fault_lanes;
-mod faults;
-mod handles;
+mod figure;
 mod lazy;
-mod lesson;
-mod live;
-mod moments;
-mod options;
-mod own_lock;
-mod page;
-mod panels;
-mod player;
-mod present;
-mod sentence;
-mod service_table;
-mod share;
-mod shortcuts;
-mod slices;
-mod stage;
-mod steps;
-
-use leptos::prelude::*;
-use serde_json::json;
-
-use caption::{Caption, Printed};
-use moments::Moments;
-use page::Page;
-use panels::{Also, FirstSteps, Panels};
-use sentence::Sentence;
-use stage::Stage;
+mod shared;
+mod simulator;
 
 use crate::link::Query;
-use crate::show::{Place, Question};
+use crate::picture::Place;
+use figure::commands;
+use leptos::prelude::*;
+use shared::caption::Caption;
+use shared::moments::Moments;
+use shared::page::Page;
+use shared::panels::{Also, FirstSteps};
+use shared::sentence::Sentence;
+use shared::stage::Stage;
+#[cfg(feature = "ssr")]
+use shared::steps;
+use shared::{browser, shortcuts};
+use simulator::own_lock::Refusal;
+use simulator::{Simulator, lesson};
+#[cfg(feature = "ssr")]
+use simulator::{answers, own_lock, service_table};
 
-/// The simulator, with the run of a query: the text after the question mark of a link.
-#[component]
-fn Simulator(
-    /// The text after the question mark.
-    query: String,
-    /// The steps that the page has already.
-    first: FirstSteps,
-) -> impl IntoView {
-    let page = open(&query, Place::Page);
-    below::follow(page);
-    let shows_summary = move || page.player.now.get().shows_summary;
-    view! {
-        <Story page />
-        <Show when=shows_summary><lesson::Summary page /></Show>
-        <Show when=move || page.is_presented.get()><present::SlideControls page /></Show>
-        // They would tell the answer.
-        <div hidden=move || page.question().is_some() || page.is_presented.get() || shows_summary()>
-            <Panels page first />
-        </div>
-        <Printed page />
-    }
-}
-
-/// A figure in another page, with the run of a query.
-#[component]
-pub(crate) fn Figure(
-    /// The text after the question mark.
-    query: String,
-) -> impl IntoView {
-    let page = open(&query, Place::Embedded);
-    // Components look only once at the controls that they have, so other controls get new ones.
-    let controls = move || [page.query.get().view.controls.print()];
-    let headline = move || match page.question() {
-        Some(_) => None,
-        None => Some(page.scene.get().run.trace.outcome.class().word()),
-    };
-    let answer = move || {
-        let asked = page.asked.get()?;
-        let Question { subject, right, .. } = *asked.question;
-        let given = asked.given?;
-        let [answer, right] = [given, right].map(|answer| answer.word(subject));
-        let run = Query::from(page.query.get().params).print();
-        let detail = json!({ "query": run, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
-        Some(detail.to_string())
-    };
-    // The script beside the figure tells the page around it.
-    view! {
-        <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer>
-            <For each=controls key=Clone::clone let:_controls>
-                <Story page />
-                {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
-            </For>
-        </div>
-    }
-}
+pub(crate) use figure::Figure;
 
 /// The exercises, which are a chunk of their own.
 #[component]
@@ -170,7 +93,7 @@ fn Notices(page: Page) -> impl IntoView {
         }
     };
     let notices = move || page.notices.get().into_iter().enumerate().map(notice).collect_view();
-    view! { <div aria-live="polite">{notices}</div> <own_lock::Refusal page /> }
+    view! { <div aria-live="polite">{notices}</div> <Refusal page /> }
 }
 
 /// The simulator with its usual run, as HTML for the page before its program runs.

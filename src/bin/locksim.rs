@@ -12,14 +12,18 @@ use std::time::{Duration, Instant};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
+use lock_simulator::analysis::limits::{Limit, Loss, Report};
+use lock_simulator::analysis::search::{Findings, Scope, Search};
 use lock_simulator::course::{Exercise, Grade, Grading};
-use lock_simulator::explore::limits::{ASSUMPTIONS, Limit, Loss, Report};
-use lock_simulator::explore::search::{
-    Bounds, Findings, Kinds, Scope, Search, SearchSummary, runs,
-};
-use lock_simulator::link::{Query, library};
-use lock_simulator::show::{self, Picture, Place, Scene, Theme, export, file, phrases, words};
+use lock_simulator::library::Library;
+use lock_simulator::link::{Bounds, Kinds, Query};
+use lock_simulator::picture;
+use lock_simulator::picture::{Picture, Place, Scene, Theme, export, file};
 use lock_simulator::sim::Property;
+use lock_simulator::text::limits::ASSUMPTIONS;
+use lock_simulator::text::search::{SearchSummary, answer_word, bounds_in_words, runs};
+use lock_simulator::text::settings::why_refused;
+use lock_simulator::text::{exact, log_text, property_clause, sentence};
 use serde_json::json;
 
 /// A search shows its progress once it has taken this long.
@@ -144,7 +148,7 @@ fn parse_link(link: &str) -> Result<Query, String> {
         Some(_) | None => link,
     };
     let (query, notices) = Query::parse(text);
-    if let Some(rule) = library::refusal(&query.params.settled()) {
+    if let Some(rule) = why_refused(&query.params.settled()) {
         eprintln!("notice: {rule}");
     }
     let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
@@ -156,7 +160,7 @@ fn parse_link(link: &str) -> Result<Query, String> {
 fn violations() -> impl TypedValueParser<Value = Property> {
     let values = Property::SEARCHABLE
         .iter()
-        .map(|bad| PossibleValue::new(bad.word()).help(words::property_clause(*bad)));
+        .map(|bad| PossibleValue::new(bad.word()).help(property_clause(*bad)));
     PossibleValuesParser::new(values).try_map(|word| Bounds::read_property(&word))
 }
 
@@ -166,10 +170,10 @@ type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 fn run(query: &Query, format: RunFormat) -> Output {
     let scene = Scene::of(query, Place::Page);
     let Scene { run, verdict, .. } = &scene;
-    let picture = || show::plain(&scene, query.view.quiz);
+    let picture = || picture::plain(&scene, query.view.quiz);
     match format {
         RunFormat::Text => {
-            let (sentence, log) = (phrases::sentence(run), words::log_text(&run.trace));
+            let (sentence, log) = (sentence(run), log_text(run));
             text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
         RunFormat::Json => text_line(&export::json(run, &query.print())),
@@ -179,7 +183,7 @@ fn run(query: &Query, format: RunFormat) -> Output {
         }
         RunFormat::Png => Ok(pixels(&picture(), 2).encode_png()?),
         RunFormat::Gif => {
-            let frames = show::frames(&scene);
+            let frames = picture::frames(&scene);
             let (first, _) = frames.first().ok_or("the story is empty")?;
             let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
             for (frame, milliseconds) in &frames {
@@ -206,7 +210,7 @@ fn plain(text: &str) -> String {
 }
 
 fn limits(query: &Query, format: Format) -> String {
-    let report = Report::with_library(&query.params.settled(), query.library());
+    let report = Report::with_library(&query.params.settled(), query.library().map(Library::get));
     let link = |params| Query::from(params).print();
     match format {
         Format::Text => {
@@ -214,7 +218,7 @@ fn limits(query: &Query, format: Format) -> String {
             let mut text = format!("{title} {reason}\n");
             let fitting = report.fitting.iter().map(|limits| ("Shortest lease that fits", limits));
             for (name, limits) in [("Your lease", &report.own)].into_iter().chain(fitting) {
-                text += &format!("\n{name}: {}\n", words::exact(limits.lease));
+                text += &format!("\n{name}: {}\n", exact(limits.lease));
                 for row in report.rows(limits) {
                     text += &format!("  {:<42}{}\n", row.question, row.answer);
                     text.extend(
@@ -258,8 +262,8 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
             plain(&format!(
                 "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
                 summary.asked,
-                words::property_clause(bounds.property),
-                summary.answer.in_words(),
+                property_clause(bounds.property),
+                answer_word(summary.answer),
                 summary.words
             ))
         }
@@ -267,11 +271,11 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
             let json = json!({
                 "query": query.print(),
                 "bad": bounds.property.word(),
-                "answer": found.answer().in_words().to_lowercase(),
+                "answer": answer_word(found.answer()).to_lowercase(),
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),
-                "bounds": Scope::new(&params, bounds).in_words(),
+                "bounds": bounds_in_words(&Scope::new(&params, bounds)),
                 "counterexample": found.query(),
             });
             format!("{json:#}")

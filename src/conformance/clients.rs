@@ -17,11 +17,8 @@ pub const SEEDS: u32 = 1_000;
 
 /// How far a real time may lie outside the model's times. It was fixed before the first run.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
-    match workload {
-        WorkloadKind::Update | WorkloadKind::Cron => Duration::from_millis(500),
-        // A leader writes only twice a second, and its renewals drift.
-        WorkloadKind::Leader => Duration::from_secs(1),
-    }
+    // A leader writes only twice a second, and its renewals drift.
+    Duration::from_millis(if workload.keeps_lock() { 1_000 } else { 500 })
 }
 
 /// A link, and all its real runs.
@@ -121,7 +118,7 @@ impl Timeline {
             }
             if action == Action::Writes && holder != Some(client) {
                 times.insert(Action::WritesLate, at);
-            } else if action != Action::Writes || workload != WorkloadKind::Leader {
+            } else if action != Action::Writes || !workload.keeps_lock() {
                 // A leader's first write would only tell how long its program takes to warm up.
                 times.entry(action).or_insert(at);
             }

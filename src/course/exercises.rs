@@ -2,8 +2,8 @@
 
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
-use crate::explore::search::{Bounds, Kinds};
 use crate::link::schema::{LEASE, MARK, STORAGE};
+use crate::link::{Bounds, Kinds};
 use crate::sim::FaultKind::{
     Back, Crash, Delay, Failover, Hang, Jump, Lose, Outage, Partition, Pause, Restart, Split, Stop,
 };

@@ -1,13 +1,14 @@
 //! Judges an answer to an exercise.
 
 use super::{Exercise, Goal};
-use crate::explore::limits::{ASSUMPTIONS, Report, worst_freeze};
-use crate::explore::search::{Bounds, Search, SearchAnswer, SearchSummary, runs};
-use crate::link::{Params, Query};
-use crate::show::phrases::seconds;
-use crate::show::words::{capital, property_clause};
-use crate::show::{Run, verdict};
+use crate::analysis::limits::{Report, worst_freeze};
+use crate::analysis::search::{Search, SearchAnswer};
+use crate::analysis::{Run, explain};
+use crate::link::{Bounds, Params, Query};
 use crate::sim::{FaultList, Property};
+use crate::text::limits::ASSUMPTIONS;
+use crate::text::search::{SearchSummary, runs};
+use crate::text::{capital, property_clause, seconds, verdict};
 
 /// The result of an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -16,7 +17,7 @@ pub struct Grade {
     pub is_solved: bool,
     /// The result in a few words.
     pub title: String,
-    /// Why.
+    /// The reason for the grade.
     pub reason: String,
     /// How far the search went, if the result rests on its finding nothing.
     pub bounds: Option<String>,
@@ -109,7 +110,7 @@ impl Grading {
 
 fn of_attack(params: Params, Bounds { property, .. }: Bounds) -> Grade {
     let run = Run::of(params);
-    let (is_solved, verdict) = (property.is_in(&run.trace.outcome), verdict(&run));
+    let (is_solved, verdict) = (property.is_in(&run.trace.outcome), verdict(&run, &explain(&run)));
     if property != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason);
     }
@@ -135,7 +136,8 @@ fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
             Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
         }
         Some(attack) => {
-            let verdict = verdict(&Run::of((attack).settled()));
+            let run = Run::of(attack);
+            let verdict = verdict(&run, &explain(&run));
             let reason = format!("{} {}", verdict.title, verdict.reason);
             Grade {
                 attack: Some(attack),

@@ -5,15 +5,14 @@
 
 mod exercises;
 mod grading;
+pub mod lesson;
 
 pub use exercises::EXERCISES;
 pub use grading::{Grade, Grading};
 
-use crate::explore::search::Bounds;
-use crate::link::{KEYS, Key, Params, Query, faults, schema};
-use crate::show::phrases::number;
-use crate::show::words::list;
+use crate::link::{Bounds, KEYS, Key, Params, Query, faults, schema};
 use crate::sim::ClientId;
+use crate::text::{list, number};
 
 /// One task.
 #[derive(PartialEq, Debug)]

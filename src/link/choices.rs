@@ -71,7 +71,7 @@ choices! {
 choices! {
     /// Where a single Redis gets a fencing token from.
     TokenSource {
-        /// Nowhere.
+        /// Holders get no token.
         None = "none",
         /// From a counter that each new holder increments.
         Incr = "incr",

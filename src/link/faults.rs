@@ -7,14 +7,13 @@
 //!
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
+use super::params::Params;
 use super::ranges;
+use super::value::{parse_seconds, print_seconds};
 use crate::sim::{
     Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Start, Target,
     TargetKind, Time,
 };
-
-use super::params::Params;
-use super::value::{parse_seconds, print_seconds};
 
 /// What is allowed, in words that follow "it takes".
 pub fn allowed() -> String {

@@ -3,14 +3,17 @@
 //! The text after the question mark is the whole state. [`schema`] defines every key once, for
 //! parsing, printing, the documentation and the limits of the controls alike.
 
-mod ask;
+mod against;
+mod bounds;
 mod choices;
+mod comparison;
 mod controls;
 pub mod faults;
-pub mod library;
+mod inquiry;
+mod library;
 mod notice;
-mod other;
 mod params;
+pub mod presets;
 mod quiz;
 pub mod ranges;
 mod reader;
@@ -20,24 +23,26 @@ mod starts;
 mod validity;
 mod value;
 
-pub use ask::{Ask, Details, Inquiry};
+pub use against::{Against, other_check, other_service, swapped};
+pub use bounds::{Bounds, Kinds};
 pub use choices::{
     ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
     Shutdown, TokenSource,
 };
+pub use comparison::Chain;
 pub use controls::{Controls, PARTS, names as control_names};
+pub use inquiry::{Ask, Details, Inquiry};
+pub use library::LibraryId;
 pub use notice::Notice;
-pub use other::Chain;
 pub use params::Params;
 pub use quiz::{Quiz, Subject};
 pub use schema::{KEYS, Key};
 pub use starts::Starts;
 pub use validity::{Conflict, Problem, policies};
-pub use value::{Kind, Value};
+pub use value::{Kind, Value, parse_seconds};
 
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Policy, Setup};
-use library::Library;
 use reader::Reader;
 
 /// The longest query that is read, in bytes.
@@ -88,7 +93,7 @@ pub struct View {
     /// Whether the answer to that exercise is that it cannot be done.
     pub impossible: bool,
     /// The library whose defaults the link begins with, and in whose words settings are shown.
-    pub library: Option<&'static Library>,
+    pub library: Option<LibraryId>,
 }
 
 impl View {
@@ -147,7 +152,7 @@ impl Query {
             .filter(|(name, _)| name == schema::LIBRARY.name)
             .last();
         let mut reader =
-            Reader::new(defaults(library.and_then(|(_, word)| Library::from_word(&word))));
+            Reader::new(defaults(library.and_then(|(_, word)| LibraryId::from_word(&word))));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
             match KEYS.iter().find(|key| key.name == name) {
@@ -200,7 +205,7 @@ impl Query {
     }
 
     /// The library of the link, as long as the run has that library's service.
-    pub fn library(&self) -> Option<&'static Library> {
+    pub fn library(&self) -> Option<LibraryId> {
         self.view.library.filter(|library| library.params().service == self.params.service)
     }
 
@@ -252,8 +257,8 @@ impl Query {
 }
 
 /// What the keys that a link leaves out stand for.
-fn defaults(library: Option<&Library>) -> Query {
-    library.map(Library::params).unwrap_or_default().into()
+fn defaults(library: Option<LibraryId>) -> Query {
+    library.map(LibraryId::params).unwrap_or_default().into()
 }
 
 #[cfg(test)]

@@ -1,8 +1,12 @@
 //! Reads a link key by key and collects its mistakes.
 
 use super::choices::Scenario;
+use super::controls::Controls;
+use super::notice::Notice;
+use super::schema::{KEYS, Key};
 use super::validity::{Conflict, Problem};
-use super::{Controls, KEYS, Key, Kind, Notice, Query, Value, faults};
+use super::value::{Kind, Value};
+use super::{Query, faults};
 
 /// A question that older links ask.
 const FORMER_MAP: &str = "map";

@@ -6,11 +6,10 @@ use super::choices::{
     ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
     Shutdown, TokenSource,
 };
-use super::library::{self, Library};
+use super::library::LibraryId;
 use super::params::Params;
-use super::ranges;
 use super::value::{Kind, Value};
-use super::{Query, ThemeChoice};
+use super::{Query, ThemeChoice, library, ranges};
 use crate::sim::{
     Duration, Failover, FaultKind, LeaseClock, Policy, Ppm, ReleaseMode, RenewMode, ServiceKind,
     Unlock, WorkloadKind,
@@ -27,6 +26,9 @@ pub const COMPARE: &str = "compare";
 pub struct Key {
     /// Its name in a link.
     pub name: &'static str,
+    /// What its control on the page is called, and so every text calls it. `None` for a key that
+    /// says only how a run is shown.
+    pub label: Option<&'static str>,
     /// The values that it takes.
     pub kind: Kind,
     /// What it means, in one line. The page does not show it.
@@ -54,19 +56,7 @@ impl Key {
 
     /// Whether it changes the run itself, and not only how the run is shown.
     pub fn is_of_run(&self) -> bool {
-        let view = [
-            &T,
-            &EMBED,
-            &THEME,
-            &CONTROLS,
-            &QUIZ,
-            &ASK,
-            &PRESENT,
-            &EXERCISE,
-            &IMPOSSIBLE,
-            &LIBRARY,
-        ];
-        !view.iter().any(|key| key.name == self.name)
+        self.label.is_some()
     }
 
     /// Whether the page has a control for it. `job` and `starts` have none. Links set them, and
@@ -92,14 +82,24 @@ fn always(_: &Params) -> bool {
 /// How much too fast a clock can run while it is slewed, in parts per million.
 const SLEW_RATES: RangeInclusive<u32> = ranges::SLEW.start().get()..=ranges::SLEW.end().get();
 
+macro_rules! label {
+    () => {
+        None
+    };
+    ($label:literal) => {
+        Some($label)
+    };
+}
+
 /// Defines the keys and the list of them all. The last three parts of an entry are the field of the
 /// query, how to make a [`Value`] from it, and how to get it back from a [`Value`].
 macro_rules! keys {
-    ($($id:ident $name:literal: $kind:expr, $help:literal, $matters:expr, $($path:ident).+, $out:expr, $into:expr;)+) => {
+    ($($id:ident $name:literal $(as $label:literal)?: $kind:expr, $help:literal, $matters:expr, $($path:ident).+, $out:expr, $into:expr;)+) => {
         $(
             #[doc = $help]
             pub static $id: Key = Key {
                 name: $name,
+                label: label!($($label)?),
                 kind: $kind,
                 #[cfg(not(target_arch = "wasm32"))]
                 help: $help,
@@ -113,6 +113,14 @@ macro_rules! keys {
             };
         )+
 
+        /// The names of the keys, for a `match` that the compiler checks.
+        pub mod name {
+            $(
+                #[doc = $help]
+                pub const $id: &str = $name;
+            )+
+        }
+
         /// All keys, in the order in which they are printed.
         pub static KEYS: &[&Key] = &[$(&$id),+];
     };
@@ -122,105 +130,105 @@ keys! {
     EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise.",
         always, view.exercise, number, small_number;
     LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. It sets the service, the workload and its own defaults. Other keys override these.",
-        always, view.library, |it: Option<&Library>| Value::Word(it.map_or(library::NONE, |it| it.word)),
-        |value: Value| value.word().map(Library::from_word);
-    SERVICE "service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
+        always, view.library, |it: Option<LibraryId>| Value::Word(it.map_or(library::NONE, LibraryId::word)),
+        |value: Value| value.word().map(LibraryId::from_word);
+    SERVICE "service" as "Lock service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
-    WORKLOAD "workload": Kind::Choice(WorkloadKind::WORDS),
+    WORKLOAD "workload" as "Workload": Kind::Choice(WorkloadKind::WORDS),
         "What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing.",
         always, params.workload, word(WorkloadKind::word), from_word(WorkloadKind::from_word);
-    SCENARIO "scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
+    SCENARIO "scenario" as "Scenario": Kind::Choice(Scenario::WORDS), "What happens to client A.",
         always, params.scenario, word(Scenario::word), from_word(Scenario::from_word);
-    STORAGE "storage": Kind::Choice(Policy::WORDS),
+    STORAGE "storage" as "The storage checks": Kind::Choice(Policy::WORDS),
         "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
-    MARK "mark": Kind::Switch, "Whether clients also show their fencing token when they read.",
+    MARK "mark" as "Reads show the token too": Kind::Switch, "Whether clients also show their fencing token when they read.",
         |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
-    LEASE "lease": Kind::SecondsOr(ranges::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
+    LEASE "lease" as "Lease": Kind::SecondsOr(ranges::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
         |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
         |value: Value| value.length().or(Some(Duration::FOREVER));
-    PAUSE "pause": Kind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
+    PAUSE "pause" as "Pause": Kind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
-    RENEW "renew": Kind::Choice(Renewal::WORDS),
+    RENEW "renew" as "A holder renews its lease": Kind::Choice(Renewal::WORDS),
         "Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
         |params| releases(params) && params.profile().expires(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
-    CHECK "check": Kind::Switch, "Whether clients look at their lease right before they write.",
+    CHECK "check" as "Clients check their lease before they write": Kind::Switch, "Whether clients look at their lease right before they write.",
         always, params.check, Value::Switch, Value::switch;
-    OBEY "obey": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
+    OBEY "obey" as "Clients stop when they learn that their lease is over": Kind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
         always, params.abort_on_lease_loss, Value::Switch, Value::switch;
-    AGAIN "again": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
+    AGAIN "again" as "Clients begin again if they could not save": Kind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
         |params| !is_scheduled(params), params.retry_job, Value::Switch, Value::switch;
-    WORK "work": Kind::Seconds(ranges::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
+    WORK "work" as "Work": Kind::Seconds(ranges::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
         always, params.work, Value::Length, Value::length;
-    EVERY "every": Kind::Seconds(ranges::EVERY), "How often a scheduled job is due, in seconds.",
+    EVERY "every" as "The job is due every": Kind::Seconds(ranges::EVERY), "How often a scheduled job is due, in seconds.",
         is_scheduled, params.every, Value::Length, Value::length;
-    HOLD "hold": Kind::Seconds(ranges::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
+    HOLD "hold" as "Minimum hold": Kind::Seconds(ranges::HOLD), "How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it.",
         releases, params.hold, Value::Length, Value::length;
-    INTERVAL "interval": Kind::SecondsOr(ranges::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
+    INTERVAL "interval" as "Time between renewals": Kind::SecondsOr(ranges::RENEWAL, AUTO), "The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
         Params::has_renewals, params.interval, length_or_auto, |value: Value| Some(value.length());
-    DEADLINE "deadline": Kind::SecondsOr(ranges::RENEWAL, AUTO),
+    DEADLINE "deadline" as "Deadline for a renewal": Kind::SecondsOr(ranges::RENEWAL, AUTO),
         "How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does.",
         Params::has_renewals, params.deadline, length_or_auto, |value: Value| Some(value.length());
-    UNLOCK "unlock": Kind::Choice(Unlock::WORDS), "Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction.",
+    UNLOCK "unlock" as "Clients release the lock": Kind::Choice(Unlock::WORDS), "Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction.",
         |params| releases(params) && params.storage != Policy::Transaction, params.unlock, word(Unlock::word), from_word(Unlock::from_word);
-    SHUTDOWN "shutdown": Kind::Choice(Shutdown::WORDS), "Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does.",
+    SHUTDOWN "shutdown" as "A client that is shut down": Kind::Choice(Shutdown::WORDS), "Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does.",
         |params| has_stop(params) || params.profile().is_timed_by_waiters(), params.shutdown, word(Shutdown::word), from_word(Shutdown::from_word);
-    CLIENTS "clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
+    CLIENTS "clients" as "Clients": Kind::Integer(CLIENT_COUNTS), "How many clients want the lock.",
         always, params.clients, number, small_number;
-    LATENCY "latency": Kind::Millis(ranges::LATENCY), "How long a message takes, in milliseconds.",
+    LATENCY "latency" as "Latency": Kind::Millis(ranges::LATENCY), "How long a message takes, in milliseconds.",
         always, params.latency, Value::Length, Value::length;
-    JITTER "jitter": Kind::Millis(ranges::LATENCY), "How much longer a message can take, at random, in milliseconds.",
+    JITTER "jitter" as "Jitter": Kind::Millis(ranges::LATENCY), "How much longer a message can take, at random, in milliseconds.",
         always, params.jitter, Value::Length, Value::length;
-    SEED "seed": Kind::Integer(0..=u32::MAX), "The random seed, for jitter, waits between two tries, and lock values.",
+    SEED "seed" as "Random seed": Kind::Integer(0..=u32::MAX), "The random seed, for jitter, waits between two tries, and lock values.",
         |params| params.profile().is_random || !params.jitter.is_zero(), params.seed, Value::Number, Value::number;
-    FAULTS "faults": Kind::Faults, "The faults of the scenario `custom`.",
+    FAULTS "faults" as "Faults": Kind::Faults, "The faults of the scenario `custom`.",
         |params| params.scenario == Scenario::Custom, params.faults, Value::Faults, Value::faults;
-    JOB "job": Kind::Choice(JobOfA::WORDS),
+    JOB "job" as "A’s job": Kind::Choice(JobOfA::WORDS),
         "What A does differently in the scenario `custom`: nothing, it checks its lease before it writes, it works for as long as `pause` says, or it works that long and renews its lease.",
         |params| params.scenario == Scenario::Custom, params.job, word(JobOfA::word), from_word(JobOfA::from_word);
-    STARTS "starts": Kind::Starts, "When each client asks for the lock, in seconds.",
+    STARTS "starts" as "Clients ask for the lock": Kind::Starts, "When each client asks for the lock, in seconds.",
         always, params.starts, Value::Starts, Value::starts;
-    TICK "tick": Kind::Seconds(ranges::TICK), "ZooKeeper’s tick, in seconds.",
+    TICK "tick" as "ZooKeeper’s tick": Kind::Seconds(ranges::TICK), "ZooKeeper’s tick, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Length, Value::length;
-    LOCK_DELAY "lockdelay": Kind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
+    LOCK_DELAY "lockdelay" as "Lock-delay": Kind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lockdelay, length_or_auto, |value: Value| Some(value.length());
-    DB_TIME "dbtime": Kind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
+    DB_TIME "dbtime" as "Use the database’s clock": Kind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
         |params| params.has_option(ServiceOption::DbTime), params.dbtime, Value::Switch, Value::switch;
-    POOL "pool": Kind::Choice(Pool::WORDS), "The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool.",
+    POOL "pool" as "Connection pool": Kind::Choice(Pool::WORDS), "The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool.",
         |params| params.has_option(ServiceOption::Pool), params.pool, word(Pool::word), from_word(Pool::from_word);
-    KEEPALIVE "keepalive": Kind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
+    KEEPALIVE "keepalive" as "A silent host is dropped after": Kind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Length, Value::length;
-    UNLUCKY "unlucky": Kind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
+    UNLUCKY "unlucky" as "Waiters draw the worst waits": Kind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
         |params| params.has_option(ServiceOption::Unlucky), params.unlucky, Value::Switch, Value::switch;
-    NODES "nodes": Kind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
+    NODES "nodes" as "Servers": Kind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count,
         |value: Value| value.word().and_then(|word| word.parse().ok());
-    RETRY "retry": Kind::Millis(ranges::RETRY),
+    RETRY "retry" as "Delay between tries": Kind::Millis(ranges::RETRY),
         "How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Length, Value::length;
-    TOKEN "token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
+    TOKEN "token" as "Fencing token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
         |params| params.has_option(ServiceOption::Token), params.token, word(TokenSource::word), from_word(TokenSource::from_word);
-    RELEASE "release": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own.",
+    RELEASE "release" as "Giving the lock back": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own.",
         |params| params.has_option(ServiceOption::Release), params.release, word(ReleaseMode::word), from_word(ReleaseMode::from_word);
-    EXTEND "extend": Kind::Choice(RenewMode::WORDS),
+    EXTEND "extend" as "Renewing a key that is not one’s own any more": Kind::Choice(RenewMode::WORDS),
         "What a Redis client does when it renews a key that it no longer owns. safe: nothing. naive: it sets the key again if it is gone. blind: it extends the key, whoever owns it.",
         |params| params.has_option(ServiceOption::Extend), params.extend, word(RenewMode::word), from_word(RenewMode::from_word);
-    RECHECK "recheck": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
+    RECHECK "recheck" as "Clients check that their key still exists after waiting": Kind::Switch, "Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
-    LAG "lag": Kind::Millis(ranges::LAG),
+    LAG "lag" as "The replica is behind by": Kind::Millis(ranges::LAG),
         "How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. `storage=transaction` assumes no lag.",
         |params| params.has_option(ServiceOption::Lag) && has_failover(params) && params.storage != Policy::Transaction,
         params.lag, Value::Length, Value::length;
-    CLOCK "clock": Kind::Choice(ClockSetting::WORDS), "Whether wrong clocks are set at once or little by little.",
+    CLOCK "clock" as "Clocks are set": Kind::Choice(ClockSetting::WORDS), "Whether wrong clocks are set at once or little by little.",
         sets_clocks, params.clock, word(ClockSetting::word), from_word(ClockSetting::from_word);
-    SLEW "slew": Kind::Integer(SLEW_RATES),
+    SLEW "slew" as "A clock runs too fast by": Kind::Integer(SLEW_RATES),
         "How much faster a clock runs while it is slewed, in parts per million. ntpd uses 500, chrony up to 83,333.",
         |params| sets_clocks(params) && params.clock == ClockSetting::Slew,
         params.slew, |rate: Ppm| Value::Number(rate.get()), |value: Value| value.number().map(Ppm::new);
-    SEQUENCER "sequencer": Kind::Choice(SequencerCheck::WORDS), "Whether the storage compares Chubby’s sequencer with the latest it has seen, or asks Chubby.",
+    SEQUENCER "sequencer" as "The storage compares a sequencer with": Kind::Choice(SequencerCheck::WORDS), "Whether the storage compares Chubby’s sequencer with the latest it has seen, or asks Chubby.",
         |params| params.has_option(ServiceOption::Sequencer) && params.storage == Policy::Fencing,
         params.sequencer, word(SequencerCheck::word), from_word(SequencerCheck::from_word);
-    RESTART "restart": Kind::Choice(Restart::WORDS), "Whether a server that has lost its keys comes back at once, or only when every lease is over.",
+    RESTART "restart" as "A server without memory comes back": Kind::Choice(Restart::WORDS), "Whether a server that has lost its keys comes back at once, or only when every lease is over.",
         |params| params.has_option(ServiceOption::Restart) && has_restart(params),
         params.restart, word(Restart::word), from_word(Restart::from_word);
     T "t": Kind::Seconds(Duration::ZERO..=LATEST), "Which moment of the run is shown, in seconds.",

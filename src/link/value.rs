@@ -2,10 +2,11 @@
 
 use std::ops::RangeInclusive;
 
-use super::ranges;
+use super::controls::Controls;
+use super::inquiry::Ask;
+use super::quiz::{Quiz, Subject};
 use super::starts::Starts;
-use super::{Ask, Controls, faults};
-use crate::link::{Quiz, Subject};
+use super::{faults, ranges};
 use crate::sim::{ClientId, Duration, FaultList};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;

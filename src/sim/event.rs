@@ -112,7 +112,7 @@ pub enum EventKind {
     },
     /// A client stops without knowing that it has written.
     GaveUp {
-        /// Why.
+        /// What made it stop.
         why: GaveUp,
     },
     /// A client gives the lock back, which ends its belief and the promise.
@@ -126,7 +126,7 @@ pub enum EventKind {
     },
     /// The storage: a period of the scheduled job begins, and one e-mail is expected.
     PeriodBegan {
-        /// Which.
+        /// The period that begins.
         period: Period,
     },
     /// A client's timer for the scheduled job fires, and a new attempt begins.
@@ -136,9 +136,9 @@ pub enum EventKind {
     },
     /// A client leaves out the job of a period.
     Skipped {
-        /// Which.
+        /// The period whose job it leaves out.
         period: Period,
-        /// Why.
+        /// What kept it from the job.
         why: Skip,
     },
     /// A client is done with its work, and puts off the release for its minimum hold.
@@ -163,23 +163,23 @@ pub enum EventKind {
     Finished,
     /// A server: a client stands in the queue.
     Queued {
-        /// Who.
+        /// The client that waits.
         client: ClientId,
         /// The token that is now its own, if it gets one before it gets the lock.
         token: Option<Token>,
     },
     /// The service: a client holds the lock from now on, known to it or not.
     Granted {
-        /// Who.
+        /// The new holder.
         client: ClientId,
         /// Its token.
         token: Option<Token>,
     },
     /// The service: a client does not hold the lock any more.
     Ended {
-        /// Who.
+        /// The holder until now.
         client: ClientId,
-        /// Why.
+        /// What has ended its lock.
         why: Ended,
     },
     /// The service: nobody gets the lock for a while, since its last holder has failed.
@@ -189,9 +189,9 @@ pub enum EventKind {
     },
     /// The service: the session of a client that was still waiting is over.
     WaiterGone {
-        /// Who.
+        /// The client that waited.
         client: ClientId,
-        /// Why.
+        /// What has ended its session.
         why: Ended,
     },
     /// A server: it was asked to release a lock that the client did not hold there.
@@ -201,7 +201,7 @@ pub enum EventKind {
     },
     /// The service: a client has unlocked, and a connection of the pool still has the lock.
     StaysLocked {
-        /// Who.
+        /// The client that has unlocked.
         client: ClientId,
         /// Whether the unlock ran on another connection. Otherwise the lock was taken several times.
         missed: bool,
@@ -215,7 +215,7 @@ pub enum EventKind {
     },
     /// One of several servers: it stores a client's value under the lock's key.
     KeySet {
-        /// Whose.
+        /// The owner of the key.
         client: ClientId,
         /// The value.
         value: LockValue,
@@ -224,7 +224,7 @@ pub enum EventKind {
     KeyGone {
         /// Whose it was.
         client: ClientId,
-        /// Why.
+        /// What has removed it.
         why: Ended,
     },
     /// A server: its clock steps forward.
@@ -261,20 +261,20 @@ pub enum EventKind {
     },
     /// The service: the old primary lives on, and a client still talks to it.
     LivesOn {
-        /// Who.
+        /// The client that stays with the old primary.
         client: ClientId,
         /// For how long, if not until the run ends.
         length: Option<Duration>,
     },
     /// The service: the old primary is gone, and the client that talked to it talks to the new one.
     SteppedDown {
-        /// Who.
+        /// The client that had stayed with it.
         client: ClientId,
     },
     /// The service: a replica that was promoted holds the lock for a client that has given it back,
     /// or whose lock had ended.
     Remembered {
-        /// Who.
+        /// The former holder.
         client: ClientId,
     },
     /// A server dies, and with it all that it knows.
@@ -324,7 +324,7 @@ pub enum EventKind {
     WriteRejected {
         /// The write.
         write: Write,
-        /// Why.
+        /// What the check has found.
         why: Refusal,
     },
 }

@@ -105,9 +105,9 @@ impl Outcome {
 /// How a run ended.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RunEnd {
-    /// When.
+    /// The time of its last step.
     pub at: Time,
-    /// Why.
+    /// What has ended it.
     pub ending: Ending,
     /// Whether a waiter that loses its session gets another chance, whatever its options.
     pub requeues: bool,

@@ -6,7 +6,7 @@ use askama::Template;
 
 use super::incidents::INCIDENTS;
 use crate::link::Query;
-use crate::show::{Place, Scene, image};
+use crate::picture::{Place, Scene, image};
 
 /// The cases that the article itself shows.
 const SHOWN: [&str; 3] = ["etcd#11457", "ShedLock#1502", "redisson#5698"];

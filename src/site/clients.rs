@@ -7,8 +7,8 @@ use askama::Template;
 use super::conformance::{range, seconds};
 use crate::conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
 use crate::link::Query;
-use crate::show::words::service_name;
 use crate::sim::{ServiceKind, WorkloadKind};
+use crate::text::service_name;
 
 /// A section of the page about real servers.
 #[derive(Template)]

@@ -2,13 +2,14 @@
 
 use askama::Template;
 
-use super::clients::{self, ClientRuns};
+use super::clients;
+use super::clients::ClientRuns;
+use crate::analysis::table::{best_check, rows};
 use crate::conformance::clients::Case;
 use crate::conformance::{CellResult, LengthResult, Results, Tally};
-use crate::explore::table::{best_check, rows};
 use crate::link::{Params, Query, Scenario};
-use crate::show::words::{list, policy_name, program_name, scenario_name, service_name};
 use crate::sim::{Policy, ServiceKind, WorkloadKind};
+use crate::text::{list, policy_name, program_name, scenario_name, service_name};
 
 #[derive(Template)]
 #[template(path = "conformance.html")]
@@ -155,7 +156,7 @@ pub(super) fn seconds(millis: u64) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{range, seconds};
+    use crate::site::conformance::{range, seconds};
 
     #[test]
     fn a_length_is_rounded_to_the_nearest_hundredth_of_a_second() {

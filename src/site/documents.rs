@@ -5,7 +5,7 @@ use std::{fs, io};
 
 use super::guide::example;
 use super::reference::{attributes, events, keys};
-use crate::tools::embed::Host;
+use crate::picture::embed::Host;
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///

@@ -4,7 +4,7 @@
 use askama::Template;
 
 use crate::link::{Query, Subject};
-use crate::tools::embed::{Choices, File, Host, file, snippet};
+use crate::picture::embed::{Choices, File, Host, file, snippet};
 
 /// An address that stands for the reader's own.
 const SITE: &str = "https://your.host/locks/";

@@ -30,10 +30,10 @@ use std::{fs, io};
 use leptos::prelude::Owner;
 use serde_json::json;
 
+use crate::analysis::Run;
 use crate::app;
 use crate::link::Query;
-use crate::show::words::{instant, log, unbroken};
-use crate::sim::Trace;
+use crate::text::{instant, log, unbroken};
 use render::render;
 
 /// Every generated text file: its path in the repository at `root`, and its content.
@@ -55,7 +55,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(article::files())
         .chain([("keys.d.ts".into(), reference::Types.to_string())])
-        .chain([("colours.css".into(), crate::show::ink::style_sheet())])
+        .chain([("colours.css".into(), crate::picture::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
         .chain([("tests/browser/generated/runs-of-chance.json".into(), runs_of_chance())])
@@ -71,7 +71,7 @@ fn runs_of_chance() -> String {
         "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
     ];
     let runs = links.map(|link| {
-        let lines = log(&Trace::of(Query::parse(link).0.params.settled().setup()));
+        let lines = log(&Run::of(Query::parse(link).0.params));
         let steps =
             lines.iter().map(|line| format!("{}{}", unbroken(&instant(line.at)), line.text));
         json!({ "link": link, "steps": steps.collect::<Vec<String>>() })

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
+use crate::analysis::table::cells;
 use crate::app::Figure;
-use crate::explore::table::cells;
 use crate::link::{Params, Query, Quiz, Subject};
 use crate::sim::Policy;
 

@@ -26,7 +26,7 @@ fn keep_units(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::keep_units;
+    use crate::site::render::keep_units;
 
     #[test]
     fn a_number_and_its_unit_stay_in_one_line() {

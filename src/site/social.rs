@@ -3,8 +3,8 @@
 use resvg::tiny_skia::Pixmap;
 
 use crate::link::Params;
-use crate::show::export::pixels;
-use crate::show::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
+use crate::picture::export::pixels;
+use crate::picture::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 
 /// The size of a link preview, in pixels.
 const SIZE: (u32, u32) = (1200, 630);

@@ -3,9 +3,10 @@
 use askama::Template;
 
 use super::incidents::{INCIDENTS, Incident};
-use crate::link::Query;
-use crate::link::library::Library;
-use crate::show::{Run, Verdict, verdict};
+use crate::analysis::{Run, explain};
+use crate::library::Library;
+use crate::link::{LibraryId, Query};
+use crate::text::{Verdict, verdict};
 
 /// Something that people see when their lock fails.
 pub struct Symptom {
@@ -31,7 +32,8 @@ pub struct Symptom {
 
 impl Symptom {
     fn messages(&self) -> Vec<&'static str> {
-        let libraries = self.libraries.iter().filter_map(|word| Library::from_word(word));
+        let libraries =
+            self.libraries.iter().filter_map(|word| LibraryId::from_word(word).map(Library::get));
         libraries.flat_map(|library| library.messages).chain(self.other_messages).copied().collect()
     }
 
@@ -46,7 +48,8 @@ impl Symptom {
 pub struct Symptoms;
 
 fn verdict_of(query: &str) -> Verdict {
-    verdict(&Run::of(Query::parse(query).0.params.settled()))
+    let run = Run::of(Query::parse(query).0.params);
+    verdict(&run, &explain(&run))
 }
 
 /// All symptoms. The model says how each run ends.

@@ -7,17 +7,17 @@ use std::path::{Path, PathBuf};
 /// use each other.
 const PARTS: [(&str, &[&str]); 12] = [
     ("sim", &[]),
-    ("conformance", &["sim"]),
     ("link", &["sim"]),
-    ("diagnosis", &["sim", "link"]),
-    ("show", &["sim", "link", "diagnosis"]),
-    ("explore", &["sim", "link", "show"]),
-    ("tools", &["sim", "link", "show"]),
-    ("course", &["sim", "link", "show", "explore"]),
-    ("app", &["sim", "link", "show", "explore", "tools", "course"]),
-    ("site", &["sim", "link", "show", "explore", "tools", "app", "conformance"]),
+    ("conformance", &["sim", "link"]),
+    ("library", &["sim", "link"]),
+    ("analysis", &["sim", "link", "library"]),
+    ("text", &["sim", "link", "library", "analysis"]),
+    ("picture", &["sim", "link", "analysis", "text"]),
+    ("course", &["sim", "link", "analysis", "text"]),
+    ("app", &["sim", "link", "library", "analysis", "text", "picture", "course"]),
+    ("site", &["sim", "link", "conformance", "library", "analysis", "text", "picture", "app"]),
     ("main", &["app"]),
-    ("bin", &["sim", "link", "show", "explore", "course", "site"]),
+    ("bin", &["sim", "link", "library", "analysis", "text", "picture", "course", "site"]),
 ];
 
 const WEB: [&str; 6] =
@@ -27,7 +27,7 @@ const WEB: [&str; 6] =
 const NOT_REPEATABLE: [&str; 10] = [
     "std::time",
     "SystemTime",
-    "Instant",
+    "Instant::now",
     "HashMap",
     "HashSet",
     "thread_rng",
@@ -64,29 +64,51 @@ fn uses(line: &str, name: &str) -> bool {
     })
 }
 
-/// Every place in a part of `src` where one of the names is used, apart from comments.
-fn uses_in(part: &str, names: &[impl AsRef<str>]) -> Vec<String> {
+/// A line of a file in `src`.
+struct Line {
+    /// Its file and its number.
+    place: String,
+    text: String,
+}
+
+impl Line {
+    /// The line without its comment.
+    fn code(&self) -> &str {
+        self.text.split("//").next().unwrap_or_default()
+    }
+}
+
+/// The lines of a part of `src`, without its unit tests.
+fn lines(part: &str) -> Vec<Line> {
     let mut path = src().join(part);
     if !path.is_dir() {
         path.set_extension("rs");
     }
-    let mut found = Vec::new();
+    let mut lines = Vec::new();
     for file in files(&path) {
         let text = fs::read_to_string(&file).expect("the file can be read");
-        let shown = file.strip_prefix(src()).unwrap_or(&file).display().to_string();
-        for (index, line) in text.lines().enumerate() {
-            let code = line.split("//").next().unwrap_or_default();
-            for name in names.iter().map(AsRef::as_ref).filter(|name| uses(code, name)) {
-                found.push(format!("{shown}:{}: {name}", index + 1));
-            }
-        }
+        let shown = file.strip_prefix(src()).unwrap_or(&file).display();
+        let own = text.lines().take_while(|line| *line != "mod tests {");
+        lines.extend(
+            (1..).zip(own).map(|(number, text)| Line {
+                place: format!("{shown}:{number}"),
+                text: text.into(),
+            }),
+        );
     }
-    found
+    lines
+}
+
+fn assert_no_line(part: &str, rule: &str, breaks_it: impl Fn(&Line) -> bool) {
+    let lines = lines(part).into_iter().filter(breaks_it);
+    let found: Vec<String> =
+        lines.map(|line| format!("{}: {}", line.place, line.text.trim())).collect();
+    assert!(found.is_empty(), "{rule}:\n{}", found.join("\n"));
 }
 
 fn assert_unused(part: &str, names: &[impl AsRef<str>]) {
-    let found = uses_in(part, names);
-    assert!(found.is_empty(), "not for this part:\n{}", found.join("\n"));
+    let uses_any = |line: &Line| names.iter().any(|name| uses(line.code(), name.as_ref()));
+    assert_no_line(part, "not for this part", uses_any);
 }
 
 #[test]
@@ -140,15 +162,87 @@ fn the_model_knows_no_real_time_and_no_chance_and_no_floating_point() {
 
 #[test]
 fn only_the_page_knows_of_the_web() {
-    for part in ["sim", "link", "show", "explore", "tools", "conformance", "bin", "lib"] {
+    for part in [
+        "sim",
+        "link",
+        "conformance",
+        "library",
+        "analysis",
+        "text",
+        "picture",
+        "course",
+        "bin",
+        "lib",
+    ] {
         assert_unused(part, &WEB);
     }
 }
 
 #[test]
-fn only_show_and_app_use_plotters() {
-    for (part, _) in PARTS.iter().filter(|(part, _)| !["show", "app"].contains(part)) {
+fn only_picture_and_app_use_plotters() {
+    for (part, _) in PARTS.iter().filter(|(part, _)| !["picture", "app"].contains(part)) {
         assert_unused(part, &["plotters"]);
+    }
+}
+
+#[test]
+fn the_model_knows_no_scenario_and_its_parts_do_not_ask_for_each_other() {
+    assert_unused("sim", &["Scenario", "Params"]);
+    let workload = ["Workload", "WorkloadKind", "Task"];
+    let (protocol, storage) =
+        (["Protocol", "Service", "ServiceKind", "Profile"], ["Check", "Policy"]);
+    assert_unused("sim/protocol", &[&workload[..], &storage].concat());
+    assert_unused("sim/service", &[&workload[..], &storage].concat());
+    assert_unused("sim/workload", &[&protocol[..], &storage].concat());
+    assert_unused("sim/storage", &[&protocol[..], &workload].concat());
+}
+
+#[test]
+fn only_the_model_the_link_and_the_text_match_on_a_workload_or_a_fault() {
+    // The picture may too, to choose a mark.
+    let may = ["sim", "link", "text", "picture"];
+    let names_kind =
+        |code: &str| ["Workload", "WorkloadKind", "FaultKind"].iter().any(|it| uses(code, it));
+    let is_pattern = |line: &Line| {
+        let code = line.code();
+        let arm =
+            code.split_once("=>").map(|(arm, _)| arm.split(" if ").next().unwrap_or_default());
+        let test = code.split_once("matches!(").map(|(_, test)| test);
+        let continued = code.trim_start().strip_prefix("| ");
+        [arm, test, continued].into_iter().flatten().any(names_kind)
+    };
+    for (part, _) in PARTS.iter().filter(|(part, _)| !may.contains(part)) {
+        assert_no_line(part, "ask the model instead", is_pattern);
+    }
+}
+
+#[test]
+fn the_text_neither_runs_the_model_nor_reads_its_events() {
+    let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Report::of", "Search::new"];
+    assert_unused("text", &runs);
+    assert_unused(
+        "text",
+        &["diagnose", "explain", "next_step(", "EventKind", "trace.events", "Judge"],
+    );
+}
+
+#[test]
+fn the_analysis_has_no_english() {
+    let has_phrase =
+        |line: &Line| line.code().split('"').skip(1).step_by(2).any(|it| it.contains(' '));
+    assert_no_line("analysis", "words belong into `text`", has_phrase);
+}
+
+#[test]
+fn no_item_is_documented_by_one_word() {
+    for (part, _) in PARTS {
+        let lines = lines(part);
+        for [before, line, after] in lines.array_windows() {
+            let [doc_before, doc, doc_after] =
+                [before, line, after].map(|it| it.text.trim().strip_prefix("///"));
+            let is_one_word = doc.is_some_and(|doc| doc.split_whitespace().count() == 1);
+            assert!(!is_one_word || doc_before.or(doc_after).is_some(), "{}", line.place);
+        }
     }
 }
 

@@ -1,16 +1,16 @@
 //! All integration tests, as one program. Each module of `src` has a folder here.
 
+mod analysis;
 mod architecture;
 #[cfg(feature = "cli")]
 mod cli;
 mod conformance;
 mod course;
-mod diagnosis;
-mod explore;
+mod library;
 mod link;
-mod show;
+mod picture;
 mod sim;
 #[cfg(feature = "ssr")]
 mod site;
 mod support;
-mod tools;
+mod text;

@@ -1,6 +1,6 @@
 """Runs every answer of the chooser as a whole program. `cargo xtask test` runs this.
 
-Each line of answers.txt names the files of one answer. tests/it/tools/choose.rs keeps it complete.
+Each line of answers.txt names the files of one answer. tests/it/text/chooser.rs keeps it complete.
 """
 
 import functools
@@ -27,7 +27,7 @@ import servers
 from servers import HOST, eventually
 
 HERE = Path(__file__).parent
-SNIPPETS = HERE.parents[1] / "src" / "tools" / "snippets"
+SNIPPETS = HERE.parents[1] / "src" / "text" / "chooser" / "snippets"
 ANSWERS = (HERE / "answers.txt").read_text().splitlines()
 JDBC = f"jdbc:postgresql://{HOST}:{servers.POSTGRES}/reports?user=me"
 CALLS = {

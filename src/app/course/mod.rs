@@ -6,14 +6,14 @@ mod solutions;
 use leptos::prelude::*;
 use serde_json::json;
 
-use super::browser;
-use super::faults::Faults;
-use super::options::Setting;
-use super::page::{Change, Page, Panel};
-use super::stage::Stage;
+use super::shared::browser;
+use super::shared::faults::Faults;
+use super::shared::options::Setting;
+use super::shared::page::{Change, Page, Panel};
+use super::shared::stage::Stage;
 use crate::course::{EXERCISES, Exercise, Goal};
 use crate::link::{Key, Query, View};
-use crate::show::Place;
+use crate::picture::Place;
 use result::{Grader, ResultStrip};
 use solutions::{HandIn, Solutions, numbers};
 

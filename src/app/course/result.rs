@@ -2,9 +2,9 @@
 
 use leptos::prelude::*;
 
-use crate::app::background::{Background, Bar, Task, TaskState};
-use crate::app::caption::PlayButton;
-use crate::app::page::Page;
+use crate::app::shared::background::{Background, Bar, Task, TaskState};
+use crate::app::shared::caption::PlayButton;
+use crate::app::shared::page::Page;
 use crate::course::{Exercise, Grade, Grading};
 use crate::link::Query;
 

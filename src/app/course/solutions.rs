@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
-use crate::app::browser;
+use crate::app::shared::browser;
 use crate::course::EXERCISES;
 use crate::link::Query;
 

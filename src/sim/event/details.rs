@@ -8,7 +8,7 @@ use crate::sim::time::Time;
 /// A write as it arrives at the storage.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct Write {
-    /// Whose.
+    /// The client that sent it.
     pub client: ClientId,
     /// The token that came with it.
     pub token: Option<Token>,
@@ -41,7 +41,7 @@ pub enum Ended {
     Shared,
     /// Another client has deleted it along with its own.
     Deleted {
-        /// Who.
+        /// The client that deleted it.
         by: ClientId,
     },
 }

@@ -51,7 +51,10 @@ fn a_bad_argument_is_refused_with_exit_code_2_and_named() {
             &["lease=0"][..],
             "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
         ),
-        (&["--bad", "worse"], "'worse' for '--bad <BAD>'\n  [possible values: overlap, double"),
+        (
+            &["--bad", "worse"],
+            "'worse' for '--bad <BAD>'\n  [possible values: lost-update, overwritten",
+        ),
         (
             &["--faults", "9"],
             "<FAULTS>': 9 is not possible: it takes a number of faults from 0 to 4",

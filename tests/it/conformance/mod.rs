@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use lock_simulator::analysis::limits::{Limit, NoLimit, Report};
 use lock_simulator::conformance::clients::{
     Action, Case, Measurement, Prediction, Timeline, tolerance,
 };
-use lock_simulator::explore::limits::{Limit, NoLimit, Report};
 use lock_simulator::link::{Params, Query};
 use lock_simulator::sim::{Duration, FaultKind, Start, WorkloadKind};
 

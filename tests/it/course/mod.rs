@@ -1,5 +1,7 @@
 //! The exercises, and the lecture of `docs/teaching.md`.
 
+mod lesson;
+
 use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Ended, EventKind, Outcome};

@@ -1,4 +1,5 @@
 //! Tests of `src/link`.
 
+mod comparisons;
 mod queries;
 mod versions;

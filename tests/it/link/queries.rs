@@ -1,11 +1,10 @@
 //! Links with any text: reading them never fails, and a printed query is read back as the same.
 
 use crate::support::{custom_setups, setups};
-use lock_simulator::link::library::LIBRARIES;
 use lock_simulator::link::{
-    Ask, Controls, KEYS, Kind, LONGEST, Notice, Query, Scenario, ThemeChoice, View, control_names,
+    Ask, Controls, KEYS, Kind, LONGEST, LibraryId, Notice, Query, Quiz, Scenario, Subject,
+    ThemeChoice, View, control_names,
 };
-use lock_simulator::link::{Quiz, Subject};
 use lock_simulator::sim::{Duration, ServiceKind, Trace};
 use proptest::prelude::*;
 
@@ -171,7 +170,7 @@ proptest! {
         ask in proptest::option::of(questions()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
-        let library = LIBRARIES.iter().find(|it| embed && it.params().service == given.service);
+        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.params().service == given.service);
         let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible, library };
         let query = Query { params: given, view };
         let (again, notices) = Query::parse(&query.print());

@@ -1,7 +1,8 @@
 //! Clients that begin again when something has gone wrong.
 
 use crate::support::{A, B, PROMPT, ending, fates, linked};
-use lock_simulator::show::{Run, Story, verdict};
+use lock_simulator::analysis::Run;
+use lock_simulator::picture::Story;
 use lock_simulator::sim::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
 
 /// How often clients begin again in a run.
@@ -58,13 +59,17 @@ fn where_all_goes_well_nobody_begins_again() {
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
     let run = Run::of(linked("storage=fencing&again=on").params);
-    assert!(verdict(&run).reason.ends_with("so A began again."), "{:?}", verdict(&run));
+    assert!(
+        crate::support::verdict_of(&run).reason.ends_with("so A began again."),
+        "{:?}",
+        crate::support::verdict_of(&run)
+    );
     let story = Story::new(&run);
     assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
     let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").params);
     assert!(
-        verdict(&vain).reason.contains("saved nothing in three attempts"),
+        crate::support::verdict_of(&vain).reason.contains("saved nothing in three attempts"),
         "{:?}",
-        verdict(&vain)
+        crate::support::verdict_of(&vain)
     );
 }

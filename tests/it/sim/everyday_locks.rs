@@ -1,13 +1,13 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `explore/worst_cases.rs` has their times.
 
-use lock_simulator::explore::table::{best_check, column, rows};
+use lock_simulator::analysis::table::{best_check, column, rows};
+use lock_simulator::link::presets::with_service;
 use lock_simulator::link::{Params, Pool, Query};
-use lock_simulator::show::scenarios::with_service;
-use lock_simulator::show::words::class_name;
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck,
 };
 use lock_simulator::sim::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
+use lock_simulator::text::class_name;
 
 use super::production::remedy;
 use crate::support::{

@@ -4,10 +4,10 @@ use crate::support::{
     A, B, Played, acquired, at, ending, fates, first, granted, has, linked, millis, said, seconds,
     spans_of, when,
 };
-use lock_simulator::show::words;
 use lock_simulator::sim::{
     EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic,
 };
+use lock_simulator::text::log;
 
 /// A run in which only this goes wrong.
 fn custom(service: ServiceKind, more: &str) -> Played {
@@ -144,7 +144,7 @@ fn it_is_said_which_message_is_late_or_lost() {
         ),
     ] {
         let trace = linked(&["scenario=custom&", link].concat());
-        let lines: Vec<String> = words::log(&trace).into_iter().map(|line| line.text).collect();
+        let lines: Vec<String> = log(&trace.sorted()).into_iter().map(|line| line.text).collect();
         assert!(lines.iter().any(|line| line == told), "{link}: {lines:#?}");
     }
 }

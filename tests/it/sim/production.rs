@@ -1,14 +1,16 @@
 //! Cases from public reports: work that is done twice, not done, or given up.
 
+use lock_simulator::analysis::next_step::NextStep;
+use lock_simulator::analysis::{Run, next_step};
+use lock_simulator::link::presets::{Entry, with_lengths_of};
 use lock_simulator::link::{Params, Query};
-use lock_simulator::show::scenarios::{Entry, with_lengths_of};
-use lock_simulator::show::{Action, Run, next, words};
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
 };
 use lock_simulator::sim::{
     Ended, Ending, EventKind, Fault, Outcome, ServiceKind, Start, WorkloadKind,
 };
+use lock_simulator::text::log_text;
 
 use crate::support::{
     A, B, PROMPT, Played, acquired, at, has, link, linked, run, said, sample, seconds,
@@ -21,8 +23,8 @@ fn job(link: &str) -> Played {
 
 /// The settings after the next button.
 pub(super) fn remedy(trace: &Played) -> Params {
-    match next(&Run::of(trace.params)).action {
-        Action::Remedy(params) => params,
+    match next_step(&Run::of(trace.params)) {
+        NextStep::Remedy(_, _, params) => params,
         other => panic!("{}: {other:?}", link(&trace.params)),
     }
 }
@@ -55,7 +57,7 @@ fn nothing_runs_for_a_day_after_a_job_with_a_lease_of_a_day_was_killed() {
     assert_eq!((trace.outcome.missed, trace.outcome.class()), (144, Interrupted));
     assert!(said(&trace).starts_with("The job did not run for 24 h. A crashed."));
     assert_eq!(remedy(&trace).lease, seconds(5));
-    let log = words::log_text(&trace);
+    let log = log_text(&trace.sorted());
     assert!(log.contains("Jobs 3 to 144 go like job 2.") && log.lines().count() < 40, "{log}");
 }
 
@@ -136,7 +138,7 @@ fn a_run_that_is_cut_short_says_so_and_is_not_stuck() {
         let trace = linked(link);
         assert_eq!(trace.outcome.class(), Incomplete, "{link}");
         assert!(
-            said(&trace).contains("cut short") && words::log_text(&trace).contains("cut short")
+            said(&trace).contains("cut short") && log_text(&trace.sorted()).contains("cut short")
         );
     }
 }

@@ -2,11 +2,11 @@
 
 use crate::support::{Played, custom_setups, linked, run, said, seconds, setups};
 use lock_simulator::link::Params;
-use lock_simulator::show::words;
 use lock_simulator::sim::{
     ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
     Outcome, OutcomeClass, ServiceKind, SpanKind, Start, Time, Version, World,
 };
+use lock_simulator::text::log;
 use proptest::prelude::*;
 
 /// Lets a world run to its end.
@@ -280,7 +280,7 @@ proptest! {
     #[test]
     fn every_run_has_a_bounded_number_of_whole_sentences(params in any_setups()) {
         let trace = run(params);
-        let lines = words::log(&trace);
+        let lines = log(&trace.sorted());
         let faults = params.faults.len();
         // In each further attempt, every server sets a key and ends it.
         let restarts = trace.events.iter().filter(|it| it.kind == EventKind::StartedOver).count();
@@ -309,7 +309,7 @@ fn the_properties_have_a_seed_that_can_be_given_again() {
 #[test]
 fn the_log_leaves_out_the_keys_of_failed_tries_in_later_attempts_too() {
     let link = "service=redlock&scenario=custom&lease=6&check=on&again=on&work=5.52&clients=3&jitter=182&seed=3791017743";
-    let lines = words::log(&linked(link));
+    let lines = log(&linked(link).sorted());
     let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
     assert!(deleted <= 9 * 5, "{deleted} in nine attempts on five servers");
 }

@@ -1,9 +1,9 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use lock_simulator::explore::table::{cells, column, settings};
+use lock_simulator::analysis::table::{cells, column, settings};
 use lock_simulator::link::{Params, Query};
-use lock_simulator::show::words::stored_name;
 use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
+use lock_simulator::text::stored_name;
 
 use super::{generated, links};
 

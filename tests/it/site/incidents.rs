@@ -1,10 +1,11 @@
 //! The gallery of runs that were rebuilt from public reports.
 
+use lock_simulator::analysis::Run;
+use lock_simulator::library::Library;
 use lock_simulator::link::Query;
-use lock_simulator::link::library::LIBRARIES;
-use lock_simulator::show::{Run, verdict, words};
-use lock_simulator::sim::{Outcome, OutcomeClass, Trace};
+use lock_simulator::sim::{Outcome, OutcomeClass};
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
+use lock_simulator::text::log_text;
 
 fn outcome(query: &str) -> Outcome {
     Outcome::of(Query::parse(query).0.params.settled().setup())
@@ -152,8 +153,7 @@ fn the_runs_show_what_the_stories_tell() {
         ),
     ] {
         let Incident { happened: before, remedied: after, .. } = incident(label);
-        let log =
-            |query| words::log_text(&Trace::of(Query::parse(query).0.params.settled().setup()));
+        let log = |query| log_text(&Run::of(Query::parse(query).0.params));
         for part in happened {
             assert!(log(before).contains(part), "{label}: {part}");
         }
@@ -185,7 +185,7 @@ fn the_gallery_links_every_run_with_what_became_of_the_data() {
             (Run::of(Query::parse(text).0.params.settled()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
         let (said, _) = rest.split_once("</a>").expect(text);
-        assert!(said.ends_with(&verdict(&run).title), "{said}");
+        assert!(said.ends_with(&crate::support::verdict_of(&run).title), "{said}");
     }
 }
 
@@ -223,8 +223,8 @@ fn every_symptom_has_a_run_with_a_harm_and_every_fix_a_run_without_one() {
 
 #[test]
 fn the_messages_of_every_library_lead_to_one_symptom() {
-    for library in LIBRARIES {
-        let found = SYMPTOMS.iter().filter(|it| it.libraries.contains(&library.word));
-        assert_eq!(found.count(), 1, "{}", library.word);
+    for library in Library::all() {
+        let found = SYMPTOMS.iter().filter(|it| it.libraries.contains(&library.id.word()));
+        assert_eq!(found.count(), 1, "{}", library.id.word());
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use lock_simulator::show::{Scene, Shape, width};
+use lock_simulator::picture::{Scene, Shape, width};
 use lock_simulator::site::presets;
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{Options, Tree};

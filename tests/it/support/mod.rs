@@ -6,13 +6,14 @@ pub mod schedules;
 
 use std::sync::LazyLock;
 
-use lock_simulator::explore::search::{Bounds, Scope};
-use lock_simulator::link::{Params, Query};
-use lock_simulator::show::{Run, verdict};
+use lock_simulator::analysis::search::Scope;
+use lock_simulator::analysis::{Run, explain};
+use lock_simulator::link::{Bounds, Params, Query};
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Policy, ServiceKind, Span, SpanKind,
     Time, Token, Trace, WorkloadKind, Write,
 };
+use lock_simulator::text::{Verdict, verdict};
 pub use random::{
     any_setups, custom_setups, long_setups, sample, setups, small_setups, workload_setups,
 };
@@ -32,6 +33,13 @@ pub fn c() -> ClientId {
 pub struct Played {
     pub params: Params,
     pub trace: Trace,
+}
+
+impl Played {
+    /// Its events, sorted by what they mean.
+    pub fn sorted(&self) -> Run {
+        Run::from_trace(self.params, self.trace.clone())
+    }
 }
 
 impl std::ops::Deref for Played {
@@ -57,7 +65,7 @@ pub fn linked(link: &str) -> Played {
 
 /// The page's verdict on a run, with plain spaces.
 pub fn said(trace: &Played) -> String {
-    let verdict = verdict(&Run::of(trace.params));
+    let verdict = verdict_of(&trace.sorted());
     format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
 }
 
@@ -202,7 +210,8 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 
 /// Random runs with every key that are short enough for a search without shortcuts.
 pub fn search_bases() -> impl Iterator<Item = Params> {
-    let bases = sample(small_setups()).map(|params| lock_simulator::explore::search::base(&params));
+    let bases =
+        sample(small_setups()).map(|params| lock_simulator::analysis::search::base(&params));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |params: &Params| {
         // The same goes for services whose takeover takes many steps.
@@ -215,4 +224,9 @@ pub fn search_bases() -> impl Iterator<Item = Params> {
         let trace = Trace::of(params.setup());
         trace.events.len() < 50 && trace.end < at(600_000)
     })
+}
+
+/// The verdict of a run.
+pub fn verdict_of(run: &Run) -> Verdict {
+    verdict(run, &explain(run))
 }

@@ -5,8 +5,8 @@
 //! running world, and the judge. A mistake in these would be in both and go unnoticed here.
 //! `schedules.rs` runs its faults from lists instead.
 
-use lock_simulator::explore::search::{Bounds, Scope};
-use lock_simulator::link::Params;
+use lock_simulator::analysis::search::Scope;
+use lock_simulator::link::{Bounds, Params};
 use lock_simulator::sim::{
     ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Time, World,
 };

@@ -1,8 +1,8 @@
 //! All schedules of faults, tried one by one: each is a list of faults that is run from the
 //! beginning. Nothing is shared, and nothing is skipped.
 
-use lock_simulator::explore::search::{Bounds, Kinds, Scope};
-use lock_simulator::link::{ClockSetting, Params, ranges};
+use lock_simulator::analysis::search::Scope;
+use lock_simulator::link::{Bounds, ClockSetting, Kinds, Params, ranges};
 use lock_simulator::sim::{
     Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, GaveUp,
     Observer, Outcome, Property, ServiceKind, Start, Time, Trial, World,

@@ -1,0 +1,133 @@
+//! What a run shows of the causes of a harm.
+
+use crate::analysis::diagnosis::{Cause, without};
+use crate::analysis::run::{DelayedMessage, Run, Turn};
+use crate::link::{Key, schema};
+use crate::sim::{ClientId, Ended, EventKind, Fault, FaultKind, RenewMode, Target, Trace};
+
+/// Some causes, in the order in which they are told.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Blame {
+    /// Those that have struck in this run.
+    pub struck: Vec<Culprit>,
+    /// Faults that strike only once the others are gone, and would then do the same harm.
+    pub masked: Vec<Fault>,
+}
+
+/// A cause, with what it did in this run.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Culprit {
+    /// A fault, and its effect if that is worth a word.
+    Fault(Fault, Option<Effect>),
+    /// A client released the lock without looking whose it was.
+    CarelessRelease {
+        /// The client that released it.
+        by: ClientId,
+        /// The holder at that time.
+        holder: ClientId,
+        /// The client that got it next, if any did.
+        next: Option<ClientId>,
+    },
+    /// A client renewed a key that was not its own any more.
+    CarelessRenewal(CarelessRenewal),
+    /// Any other setting that does not have its default value.
+    Setting(&'static Key),
+}
+
+/// What a fault did.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Effect {
+    /// It ended the session of this client, which had no lock to lose.
+    ThrewOut(ClientId),
+    /// The service forgot the lock of this client.
+    Forgot(ClientId),
+    /// It hit this message of a client.
+    Hit(ClientId, DelayedMessage),
+}
+
+/// How a client renewed a key that was not its own any more.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CarelessRenewal {
+    /// It gave the key of another client more time.
+    Foreign {
+        /// The client that renewed it.
+        by: ClientId,
+        /// The owner of the key.
+        holder: ClientId,
+    },
+    /// This client set its key again after it had expired.
+    Revived(ClientId),
+}
+
+impl Blame {
+    pub(super) fn of(run: &Run, causes: &[Cause]) -> Blame {
+        let is_masked = |fault: Fault| {
+            let rest = without(&run.params, &[Cause::Fault(fault)]);
+            causes.len() > 1 && Trace::of(rest.setup()).events == run.trace.events
+        };
+        let mut blame = Blame { struck: Vec::new(), masked: Vec::new() };
+        for &cause in causes.iter().rev() {
+            match cause {
+                Cause::Fault(fault) if is_masked(fault) => blame.masked.push(fault),
+                Cause::Fault(fault) => blame.struck.push(of_fault(run, fault)),
+                Cause::Setting(key) => blame.struck.push(of_setting(run, key)),
+            }
+        }
+        // Faults that all mask each other are equally to blame.
+        if blame.struck.is_empty() {
+            blame.struck.extend(blame.masked.drain(..).map(|fault| of_fault(run, fault)));
+        }
+        blame
+    }
+}
+
+fn of_fault(run: &Run, fault: Fault) -> Culprit {
+    let ended = |why| run.turns.iter().filter(move |turn| turn.why == Some(why));
+    let effect = match fault.target {
+        Target::Client(client) if fault.kind == FaultKind::Revoke => {
+            ended(Ended::Revoked).all(|it| it.client != client).then_some(Effect::ThrewOut(client))
+        }
+        _ if fault.kind == FaultKind::Failover => {
+            ended(Ended::Forgotten).next().map(|turn| Effect::Forgot(turn.client))
+        }
+        Target::Message(client, route) => {
+            let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
+            let hit = delayed.find(|it| (it.route, it.by) == (route, fault.extent.length()));
+            hit.map(|message| Effect::Hit(client, *message))
+        }
+        _ => None,
+    };
+    Culprit::Fault(fault, effect)
+}
+
+fn of_setting(run: &Run, key: &'static Key) -> Culprit {
+    let release = |(place, turn): (usize, &Turn)| {
+        let Ended::Deleted { by } = turn.why? else { return None };
+        let next = run.turns.get(place + 1).map(|next| next.client);
+        Some(Culprit::CarelessRelease { by, holder: turn.client, next })
+    };
+    let seen = match key.name {
+        schema::name::RELEASE => run.turns.iter().enumerate().find_map(release),
+        schema::name::EXTEND => careless_renewal(run).map(Culprit::CarelessRenewal),
+        _ => None,
+    };
+    seen.unwrap_or(Culprit::Setting(key))
+}
+
+/// How a client renewed a key that was not its own any more, if one did.
+pub fn careless_renewal(run: &Run) -> Option<CarelessRenewal> {
+    run.trace.events.iter().find_map(|event| match event.kind {
+        EventKind::Prolonged { client, by } => {
+            Some(CarelessRenewal::Foreign { by, holder: client })
+        }
+        EventKind::Granted { client, .. } => {
+            let attempt = run.client_at(client, event.at);
+            let is_revived =
+                attempt.lost.is_some_and(|lost| lost < event.at) && event.at < attempt.done;
+            let params = &run.params;
+            (is_revived && params.extend == RenewMode::Naive && (schema::EXTEND.matters)(params))
+                .then_some(CarelessRenewal::Revived(client))
+        }
+        _ => None,
+    })
+}

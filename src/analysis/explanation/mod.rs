@@ -1,0 +1,112 @@
+//! How a run came to its end: the diagnosis, with the evidence that the run has for it.
+
+mod blame;
+mod evidence;
+mod harmless;
+
+pub use blame::{Blame, CarelessRenewal, Culprit, Effect};
+pub use evidence::{Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
+pub use harmless::{Calm, Fate, Harmless, Leadership, Sequel, Term};
+
+use super::diagnosis::{Cause, Diagnosis, Finding, diagnose};
+use super::run::Run;
+use crate::link::{Params, Renewal, schema};
+use crate::sim::{FaultKind, OutcomeClass, Property, Target};
+
+/// All that the verdict of a run says.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Explanation {
+    /// The harms of the run, and their causes.
+    pub diagnosis: Diagnosis,
+    /// What decides the class of the run.
+    pub main: Account,
+    /// Its other harms, the worst first.
+    pub others: Vec<Report>,
+}
+
+/// What decides the class of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Account {
+    /// A harm was done.
+    Harm {
+        /// The harm, and what caused it.
+        report: Box<Report>,
+        /// What else it needed, if a reader would be misled without that.
+        conditions: Option<Blame>,
+    },
+    /// The run is cut short before any harm that counts.
+    Unknown,
+    /// Nothing went wrong, and this is why.
+    Harmless(Harmless),
+}
+
+/// One harm of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Report {
+    /// The harm, its victims and its causes.
+    pub finding: Finding,
+    /// What the run shows of it.
+    pub evidence: Evidence,
+    /// What the run shows of its causes.
+    pub blame: Blame,
+    /// Whether all its causes are lengths of time that a lease did not cover.
+    pub outlasts_lease: bool,
+}
+
+/// Diagnoses a run, and collects the evidence. That runs the model again, without each suspect.
+pub fn explain(run: &Run) -> Explanation {
+    let diagnosis = diagnose(&run.params, &run.trace);
+    let Diagnosis { class, findings } = &diagnosis;
+    let worst = match class {
+        OutcomeClass::Corrupted | OutcomeClass::Duplicated | OutcomeClass::AtRisk => {
+            findings.first()
+        }
+        OutcomeClass::Stuck => findings.iter().find(|it| it.harm == Property::Stuck),
+        OutcomeClass::Interrupted => findings.last(),
+        OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => None,
+    };
+    let main = match worst {
+        Some(finding) => {
+            let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
+            conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
+            let conditions = (!conditions.is_empty()).then(|| Blame::of(run, &conditions));
+            Account::Harm { report: report(run, finding).into(), conditions }
+        }
+        None if *class == OutcomeClass::Incomplete => Account::Unknown,
+        None => Account::Harmless(Harmless::of(run)),
+    };
+    let others =
+        findings.iter().filter(|it| Some(*it) != worst).map(|it| report(run, it)).collect();
+    Explanation { diagnosis, main, others }
+}
+
+fn report(run: &Run, finding: &Finding) -> Report {
+    let blame = Blame::of(run, &finding.causes);
+    let outlasts_lease = finding.harm != Property::Stuck
+        && blame.masked.is_empty()
+        && finding.causes.iter().all(takes_time)
+        && run.tries().any(|client| client.lease_over.is_some());
+    Report { finding: finding.clone(), evidence: Evidence::of(run, finding), blame, outlasts_lease }
+}
+
+/// Whether a cause is about a length of time, which readers compare with the lease.
+fn takes_time(cause: &Cause) -> bool {
+    match cause {
+        Cause::Fault(fault) => fault.has_variable_length() || fault.kind == FaultKind::Partition,
+        Cause::Setting(key) => [&schema::JOB, &schema::WORK, &schema::LATENCY].contains(key),
+    }
+}
+
+/// Whether a reader would be misled without this condition. The verdict has the lease and the number
+/// of a client's servers anyway.
+fn is_worth_naming(params: &Params, condition: &Cause) -> bool {
+    match *condition {
+        Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
+        Cause::Setting(key) if key == &schema::RENEW => {
+            matches!(params.as_custom().renew, Renewal::Off | Renewal::Work)
+        }
+        Cause::Setting(key) => {
+            [&schema::WORK, &schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key)
+        }
+    }
+}

@@ -1,0 +1,141 @@
+//! Finds the settings with the shortest lease that survive what the reader expects.
+
+use super::covers;
+use super::holder::{Disruption, Holder};
+use crate::library::{Library, refusal};
+use crate::link::{Params, Renewal, Scenario, ranges, schema};
+use crate::sim::{Duration, Time};
+
+const SECOND: Duration = Duration::from_secs(1);
+
+/// Settings that the reader can apply. `None` and `false` leave a setting as it is.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaseOffer {
+    /// The lease.
+    pub lease: Duration,
+    /// Whether renewal has to be turned on with it.
+    pub turns_renewal_on: bool,
+    /// The deadline for giving up.
+    pub deadline: Option<Duration>,
+    /// The minimum hold.
+    pub hold: Option<Duration>,
+}
+
+impl LeaseOffer {
+    /// Only a lease.
+    pub(super) fn of(lease: Duration) -> LeaseOffer {
+        LeaseOffer { lease, turns_renewal_on: false, deadline: None, hold: None }
+    }
+
+    /// The same run with these settings.
+    pub fn applied(self, params: Params) -> Params {
+        Params {
+            lease: self.lease,
+            renew: if self.turns_renewal_on { Renewal::On } else { params.renew },
+            deadline: self.deadline.or(params.deadline),
+            hold: self.hold.unwrap_or(params.hold),
+            ..params
+        }
+    }
+}
+
+/// What the settings have to achieve.
+#[derive(Clone, Copy)]
+pub struct Demand {
+    /// What a holder has to survive, and for how long.
+    pub disruption: Disruption,
+    pub length: Duration,
+    /// A longer minimum hold, which outlasts the latest timer of a scheduled job.
+    hold: Option<Duration>,
+    /// The lease is a multiple of this.
+    step: Duration,
+}
+
+impl Demand {
+    pub fn of(given: &Params, library: Option<&Library>) -> Demand {
+        let (params, custom) = (given, given.as_custom());
+        let freeze = if params.is_pause_freeze() { params.pause } else { Duration::ZERO };
+        let (disruption, length) = match params.scenario == Scenario::Outage {
+            true => (Disruption::Outage, params.pause),
+            false => (Disruption::Freeze, freeze),
+        };
+        let timers = || given.setup().client_ids().map(|client| custom.starts.of(client));
+        let spread =
+            timers().max().unwrap_or(Time::ZERO).since(timers().min().unwrap_or(Time::ZERO));
+        // A client that is frozen when its timer is due is late too.
+        let hold = (spread + freeze + params.latency + params.jitter + SECOND / 2).round_up(SECOND);
+        let can_hold = params.workload.is_scheduled()
+            && library.is_none_or(|it| it.field(&schema::HOLD, params).is_some());
+        let field = library.and_then(|it| it.field(&schema::LEASE, params));
+        Demand {
+            disruption,
+            length,
+            hold: (can_hold && params.hold < hold && hold < params.every).then_some(hold),
+            step: field.map_or(SECOND, |field| field.unit.step()),
+        }
+    }
+
+    /// A lease, with the settings that have to move with it.
+    fn offer(self, lock: Params, lease: Duration) -> LeaseOffer {
+        // A holder rides out an outage only until its deadline. It must still give up before its
+        // lease is over: client-go's defaults leave two and a half intervals for that.
+        let reserve = lock.interval.map_or(lease / 2, |interval| interval * 5 / 2).round_up(SECOND);
+        let latest = lease.saturating_sub(reserve).max(SECOND);
+        // client-go's deadline also runs during a freeze, if that begins in a renewal.
+        let needed = self.length + (lock.latency + lock.jitter) * 2;
+        let moves = |own| {
+            let must_move =
+                own <= needed || latest < own && lease < lock.lease || refusal(&lock).is_some();
+            latest != own
+                && (self.disruption == Disruption::Outage
+                    || lock.profile().is_timed_by_waiters() && must_move)
+        };
+        let deadline = lock.deadline.is_some_and(moves).then_some(latest);
+        LeaseOffer { deadline, hold: self.hold, ..LeaseOffer::of(lease) }
+    }
+
+    /// The settings with the shortest lease that meet it. The reader's own lease is tried too.
+    pub fn shortest(self, lock: Params) -> Option<LeaseOffer> {
+        if !lock.profile().has_lease() {
+            return None;
+        }
+        let with = |lease| self.offer(lock, lease).applied(lock);
+        let holder = |run: Params| {
+            // A lease that nobody renews would cut the minimum hold of a job short.
+            let carries_hold =
+                self.hold.is_some() || run.workload.is_scheduled() && !run.has_renewals();
+            let is_allowed = refusal(&run).is_none() && (!carries_hold || run.hold <= run.lease);
+            // The limit for outages ends with the work. The lease must also last until the release.
+            let lasts = || {
+                self.disruption == Disruption::Freeze
+                    || Holder::new(run, Disruption::Freeze).survives(Duration::ZERO)
+            };
+            (is_allowed && lasts()).then(|| Holder::new(run, self.disruption))
+        };
+        let survives = |steps: &u64| {
+            holder(with(self.step * *steps)).is_some_and(|it| it.survives(self.length))
+        };
+        // Runs with a long lease are slow, so short ones are tried first.
+        let longest = ranges::LEASE.end().as_millis() / self.step.as_millis();
+        let powers = (0..=longest.ilog2()).map(|power| 1 << power);
+        let mut enough = powers.chain([longest]).find(survives)?;
+        let mut too_short = enough / 2;
+        while enough > too_short + 1 {
+            let middle = too_short.midpoint(enough);
+            if survives(&middle) { enough = middle } else { too_short = middle }
+        }
+        // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
+        let fits = |run| holder(run).is_some_and(|it| covers(it.longest().0, self.length));
+        let lease = (enough..=longest)
+            .take(120)
+            .map(|steps| self.step * steps)
+            .find(|&it| fits(with(it)))?;
+        // A service may grant more than was asked for.
+        let lease = lease.max(with(lease).profile().granted_lease);
+        let own = lock.profile().granted_lease;
+        // With its own deadline, the reader's lease can fit where that of an offer does not.
+        let own = LeaseOffer { hold: self.hold, ..LeaseOffer::of(own) };
+        let keeps_own = own.lease < lease && self.step == SECOND && fits(own.applied(lock));
+        Some(if keeps_own { own } else { self.offer(lock, lease) })
+    }
+}

@@ -1,0 +1,328 @@
+//! What a lock survives at the worst moment. Every answer comes with a run that shows it.
+//!
+//! All answers rest on the same assumptions: one fault, at its worst moment, and each client takes
+//! the lock once.
+
+mod advice;
+mod holder;
+mod loss;
+mod takeover;
+
+pub use advice::LeaseOffer;
+pub use loss::Loss;
+
+use crate::library::{Library, refusal};
+use crate::link::{Params, Renewal, Scenario, ServiceOption, Starts, ranges};
+use crate::sim::{
+    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Protocol, ReleaseMode,
+    Time, World,
+};
+use advice::Demand;
+use holder::{Disruption, Holder};
+
+const A: ClientId = ClientId::A;
+const B: ClientId = ClientId::B;
+const MICROSECOND: Duration = Duration::from_micros(1);
+
+/// A length, and the run at that limit.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Limit {
+    /// The length, or why there is none.
+    pub length: Result<Duration, NoLimit>,
+    /// A run at the limit. Without a length, it shows why there is none.
+    pub witness: Params,
+}
+
+/// Why a limit has no length.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NoLimit {
+    /// The wait never ends, or the holder survives a fault of any length.
+    Unbounded,
+    /// No length works.
+    Impossible,
+    /// It was not worked out, for example because a run is cut short.
+    Unknown,
+}
+
+/// The limits of a lock with one lease.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Limits {
+    /// The lease that the service grants.
+    pub lease: Duration,
+    /// The longest freeze that never costs the lock, in whole milliseconds.
+    pub freeze: Limit,
+    /// The longest outage of the lock service that a holder always survives, in whole milliseconds.
+    pub outage: Limit,
+    /// The longest time from the holder's crash until the next client has the lock.
+    pub takeover: Limit,
+    /// Whether one fault can lose data.
+    pub loss: Loss,
+}
+
+/// The answers for the lock of a link.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Report {
+    /// The reader's longest freeze: `pause`, or zero if the scenario uses that for something else.
+    pub freeze: Duration,
+    /// The limits with the reader's lease.
+    pub own: Limits,
+    /// The shortest lease with which that freeze never costs the lock. Whole seconds are tried,
+    /// and the reader's lease.
+    pub lease: Limit,
+    /// The limits with that lease.
+    pub fitting: Option<Limits>,
+    /// Whether the link's own run, with its faults, ends worse with that lease. Then it is no advice.
+    pub is_worse_for_run: bool,
+    /// If no lease fits: one that fits once the holder renews it. It is the reader's, if that does.
+    pub with_renewal: Option<Duration>,
+    /// The reader's outage, if that is the scenario. The lease then has to fit it, and not a freeze.
+    pub outage: Option<Duration>,
+    /// Whether the link's own run loses data, or sends an e-mail twice.
+    pub run_has_loss: bool,
+    /// That lease, with the settings that move with it.
+    pub advice: Option<LeaseOffer>,
+    /// Whether the reader has said enough for a shorter lease to be advice. An outage is no reason
+    /// for one, and code to copy must not rest on our guess of the work.
+    may_shorten: bool,
+    /// The reader's settings.
+    lock: Params,
+    /// The reader's library.
+    pub library: Option<&'static Library>,
+}
+
+impl Report {
+    /// The settings that fit, if they are news and do no harm to the reader's own run.
+    pub fn offer(&self) -> Option<LeaseOffer> {
+        let renewed = self
+            .with_renewal
+            .map(|lease| LeaseOffer { turns_renewal_on: true, ..LeaseOffer::of(lease) });
+        renewed.or(self.harmless_advice().filter(|it| *it != LeaseOffer::of(self.own.lease)))
+    }
+
+    fn harmless_advice(&self) -> Option<LeaseOffer> {
+        let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
+        let is_refused = refusal(&self.lock).is_some();
+        let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
+        let keeps_lease =
+            !self.may_shorten || runs_twice || self.is_harm_left() && self.library.is_none();
+        if keeps_lease && let Some(kept) = self.with_own_lease(advice) {
+            return Some(kept);
+        }
+        if !self.may_shorten && self.own.lease.finite().is_none() {
+            return None;
+        }
+        // A shorter lease has to leave room for the deadline and the minimum hold. A leader needs
+        // its lease for outages too, so a freeze alone is no reason to shorten its deadline.
+        let run = self.lease.witness;
+        let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
+        let has_reason = !run.workload.keeps_lock()
+            || self.outage.is_some()
+            || is_refused
+            || !self.is_met_by(&self.own)
+            || !self.freeze.is_zero() && advice.deadline.is_none();
+        (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
+    }
+
+    /// Settings that fit, in the syntax of the reader's library. A lease that fits already stays,
+    /// with the reader's safety margin.
+    pub fn code(&self) -> Option<String> {
+        let advice = self.harmless_advice()?;
+        Some(self.library?.code(&self.with_own_lease(advice).unwrap_or(advice).applied(self.lock)))
+    }
+
+    /// The same advice with the reader's lease, if that is long enough.
+    fn with_own_lease(&self, advice: LeaseOffer) -> Option<LeaseOffer> {
+        let fits = refusal(&self.lock).is_none() && self.is_met_by(&self.own);
+        let lease = self.own.lease.finite().filter(|own| fits && *own >= advice.lease)?;
+        Some(LeaseOffer { lease, deadline: None, ..advice })
+    }
+
+    /// Whether the reader's own timers or freeze do harm even with the lease that fits.
+    pub fn is_harm_left(&self) -> bool {
+        self.own.loss.is_expected() && self.fitting.as_ref().is_some_and(|it| it.loss.is_expected())
+    }
+
+    /// Whether these limits cover the reader's freeze, or the reader's outage.
+    pub fn is_met_by(&self, limits: &Limits) -> bool {
+        limits.survives(self.freeze)
+            && self.outage.is_none_or(|it| covers(limits.outage.length, it))
+    }
+
+    fn unknown(lock: Params, freeze: Duration, library: Option<&'static Library>) -> Report {
+        let unknown = Limit { length: Err(NoLimit::Unknown), witness: lock };
+        let loss = if lock.setup().guarantee() == Guarantee::Always {
+            Loss::RuledOut
+        } else {
+            Loss::NotFound
+        };
+        let lease = lock.profile().granted_lease;
+        Report {
+            freeze,
+            own: Limits { lease, freeze: unknown, outage: unknown, takeover: unknown, loss },
+            lease: unknown,
+            fitting: None,
+            is_worse_for_run: false,
+            with_renewal: None,
+            outage: None,
+            run_has_loss: false,
+            advice: None,
+            may_shorten: false,
+            lock,
+            library,
+        }
+    }
+
+    /// Works out all answers. The faults of the setup play no part in the limits.
+    pub fn of(params: &Params) -> Report {
+        Report::with_library(params, None)
+    }
+
+    /// The same, with advice that a library can follow.
+    pub fn with_library(given: &Params, library: Option<&'static Library>) -> Report {
+        let params = given.as_custom();
+        let freeze = if !given.is_pause_freeze() { Duration::ZERO } else { params.pause };
+        let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
+        if has_too_many_renewals(&lock) {
+            return Report::unknown(lock, freeze, library);
+        }
+        let demand = Demand::of(given, library);
+        let advice = demand.shortest(lock);
+        let advised = advice.unwrap_or(LeaseOffer::of(*ranges::LEASE.end())).applied(lock);
+        let worst = Holder::new(advised, demand.disruption).longest().1;
+        let witness = worst.with(demand.disruption, demand.length);
+        let mut own = Limits::of(lock, params.starts, freeze);
+        // The reader's own run is evidence too.
+        let outcome = Outcome::of(given.setup());
+        let run_has_loss = loss::is_in(&outcome);
+        let is_freeze = matches!(given.scenario, Scenario::Pause | Scenario::CheckPause);
+        if is_freeze && matches!(own.loss, Loss::ByFault(_) | Loss::NotFound) && run_has_loss {
+            own.loss = Loss::ByOwnFreeze(params);
+        }
+        let renewing = Params { renew: Renewal::On, ..lock };
+        let class = |params: Params| Outcome::of(params.setup()).class();
+        let renewed =
+            (advice.is_none() && library.is_none()).then(|| demand.shortest(renewing)).flatten();
+        Report {
+            is_worse_for_run: advice.is_some_and(|it| class(it.applied(*given)) < outcome.class()),
+            freeze,
+            own,
+            lease: Limit { length: advice.map(|it| it.lease).ok_or(NoLimit::Impossible), witness },
+            fitting: advice.map(|_| Limits::of(advised, params.starts, freeze)),
+            with_renewal: renewed.map(|it| it.lease.max(lock.lease.finite().unwrap_or_default())),
+            outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
+            advice,
+            run_has_loss,
+            library,
+            lock,
+            may_shorten: demand.disruption == Disruption::Freeze
+                && !has_grace(&lock)
+                && (library.is_none() || params.work != Params::default().work),
+        }
+    }
+}
+
+/// Whether the service keeps a lock for longer than it promises. That is no reason for a shorter lease.
+fn has_grace(lock: &Params) -> bool {
+    matches!(lock.profile().protocol, Protocol::Sessions(rules) if !rules.grace.is_zero())
+}
+
+fn longest_outage(lock: Params) -> Limit {
+    // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
+    // on the timing of the waiters, and the runs of a holder leave those out.
+    if lock.release == ReleaseMode::Naive
+        && lock.has_option(ServiceOption::Release)
+        && lock.profile().has_values
+    {
+        return Limit { length: Err(NoLimit::Unknown), witness: lock };
+    }
+    Holder::new(lock, Disruption::Outage).limit().0
+}
+
+/// Whether one lease, or one deadline, has so many tries to renew that runs would be cut short. Trying
+/// them all would also block the page.
+fn has_too_many_renewals(lock: &Params) -> bool {
+    const MOST: u64 = 50_000;
+    let lease = lock.profile().finite_lease();
+    let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
+    lock.has_renewals() && (lease > lock.interval_for(lease) * MOST || is_patient)
+}
+
+/// Whether a limit is at least as long as a fault.
+pub fn covers(limit: Result<Duration, NoLimit>, length: Duration) -> bool {
+    match limit {
+        Ok(longest) => length <= longest,
+        Err(why) => why == NoLimit::Unbounded,
+    }
+}
+
+impl Limits {
+    fn of(lock: Params, starts: Starts, freeze: Duration) -> Limits {
+        let (longest, worst) = Holder::new(lock, Disruption::Freeze).limit();
+        Limits {
+            lease: lock.profile().granted_lease,
+            freeze: longest,
+            outage: longest_outage(lock),
+            takeover: takeover::longest(lock),
+            loss: loss::find(lock, starts, worst, freeze),
+        }
+    }
+
+    /// Whether a freeze of this length never costs the lock.
+    pub fn survives(&self, freeze: Duration) -> bool {
+        covers(self.freeze.length, freeze)
+    }
+}
+
+/// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
+pub(crate) fn worst_freeze(params: &Params) -> Params {
+    let lock = params.as_custom();
+    Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)
+}
+
+/// The same lock on a network on which every message takes as long as it can.
+fn slowest(lock: Params) -> Params {
+    // Without any latency, steps coincide, and no fault could begin between them.
+    let latency = (lock.latency + lock.jitter).clamp(MICROSECOND, *ranges::LATENCY.end());
+    Params { latency, jitter: Duration::ZERO, ..lock }
+}
+
+/// What [`slowest`] leaves out if its latency would be out of range: the rest of the delay, for the
+/// six messages of a turn with the lock.
+fn excess_delay(lock: Params) -> Duration {
+    (lock.latency + lock.jitter).saturating_sub(*ranges::LATENCY.end()) * 6
+}
+
+/// The same run, begun so much later that what happened after `elapsed` coincides with a tick of
+/// the service. A lease that ends just before a tick is the shortest, and just after it the longest.
+fn aligned(run: Params, elapsed: Duration) -> Params {
+    let shift = elapsed.round_up(run.profile().cycle).saturating_sub(elapsed);
+    let later = |starts: Starts, client| {
+        starts.with(
+            client,
+            (run.starts.of(client).since(Time::ZERO) + shift).min(*ranges::START.end()),
+        )
+    };
+    Params { starts: run.setup().client_ids().fold(run.starts, later), ..run }
+}
+
+/// The run in which a pool gives B the connection that has just got the lock for A. The first
+/// draw of the default seed does that.
+fn with_shared_connection(lock: Params) -> Params {
+    Params { seed: 0, starts: Starts::default().with(B, MICROSECOND), ..slowest(lock) }
+}
+
+fn with_fault(run: Params, fault: Fault) -> Params {
+    Params { faults: [fault].into(), ..run }
+}
+
+/// The time of the first event of a kind.
+fn first(run: Params, is: fn(EventKind) -> bool) -> Option<Time> {
+    let (mut world, mut events) = (World::new(run.setup()), Vec::new());
+    while world.step(&mut events) {
+        if events.drain(..).any(|event| is(event.kind)) {
+            return Some(world.now());
+        }
+    }
+    None
+}

@@ -1,0 +1,288 @@
+//! Remedies for the harms of a run. Each is run before it is offered.
+
+use super::run::{NEVER, Run, ServiceFaultKind};
+use crate::library::refusal;
+use crate::link::{Params, Pool, Renewal};
+use crate::sim::{ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock};
+
+/// Suggested lengths are multiples of this.
+const ROUND: Duration = Duration::from_secs(5);
+
+/// What a remedy achieves.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Goal {
+    /// The lock is not released before the commit.
+    CommitFirst,
+    /// No two clients have the lock at once.
+    OneHolder,
+    /// No e-mail is sent twice.
+    SendOnce,
+    /// The work is not stuck.
+    GetGoing,
+    /// Fewer jobs are missed.
+    MissFewerJobs,
+    /// The leader stays through an outage.
+    RideOutOutage,
+    /// The leader stays through other trouble.
+    KeepLeading,
+    /// The next client gets the lock sooner.
+    WaitLess,
+    /// Tokens protect the data at every moment.
+    CloseGap,
+    /// The lost data stays: that of this client, or that of several.
+    SaveData(Option<ClientId>),
+    /// A client is refused instead of losing its data.
+    NoSilentLoss,
+}
+
+/// What a remedy changes. The new values are those of its run.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Means {
+    /// The storage gets another check.
+    Check(Policy),
+    /// Reads show the fencing token too.
+    FenceReads {
+        /// Whether the storage checked the tokens of writes before.
+        was_fenced: bool,
+    },
+    /// The lock gets a connection of its own.
+    OwnConnection,
+    /// The lock goes by the database's clock.
+    DatabaseClock,
+    /// TCP keepalive gives up sooner.
+    Keepalive,
+    /// The lease gets this length.
+    Lease(Duration),
+    /// The lock gets a minimum hold.
+    Hold {
+        /// Whether the lease has to grow with it.
+        with_lease: bool,
+    },
+    /// The minimum hold goes.
+    NoHold,
+    /// The release waits for the commit.
+    ReleaseAfterCommit,
+    /// Nobody renews the lease.
+    NoRenewal,
+    /// Clients begin again after a failure.
+    Retry,
+    /// The job is due less often.
+    Period,
+    /// A health check kills a client so long after it began to hang.
+    HealthCheck(ClientId, Duration),
+    /// A leader tries to renew for longer.
+    Deadline {
+        /// The new deadline.
+        deadline: Duration,
+        /// The new lease, if it has to grow too.
+        lease: Option<Duration>,
+    },
+}
+
+/// A change that helps, and the run with it.
+pub struct Remedy {
+    pub goal: Goal,
+    pub means: Means,
+    pub params: Params,
+}
+
+/// A change, and the run with it.
+type Candidate = (Means, Params);
+
+/// Of the changes to the clients and the service, the first that ends all harm, or else the first that makes it smaller.
+pub fn of_client(run: &Run) -> Option<Remedy> {
+    let (params, before) = (run.params, &run.trace.outcome);
+    let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
+    let (goal, candidates) = match before.class() {
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
+            if params.unlock == Unlock::Early { Goal::CommitFirst } else { Goal::OneHolder },
+            vec![commit_first(params)],
+        ),
+        OutcomeClass::Duplicated => (Goal::SendOnce, against_duplicates(run)),
+        OutcomeClass::Stuck => (Goal::GetGoing, against_standstill(run)),
+        OutcomeClass::Interrupted if before.missed > 0 => {
+            (Goal::MissFewerJobs, against_standstill(run))
+        }
+        OutcomeClass::Interrupted => (
+            if has_outage { Goal::RideOutOutage } else { Goal::KeepLeading },
+            against_stepdowns(run),
+        ),
+        OutcomeClass::Safe if run.has_keepalive_timeout() => (Goal::WaitLess, Vec::new()),
+        OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
+    };
+    let tried = of_service(params)
+        .into_iter()
+        .chain(candidates)
+        .filter(|(_, it)| *it != params && (*it).checked().is_some())
+        .filter(|(_, it)| refusal(it).is_none() || refusal(&params).is_some())
+        .map(|(means, it)| (means, it.settled(), Outcome::of(it.setup())));
+    // With a longer period fewer jobs are missed, though the gap between two of them can grow.
+    let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
+    let helpful = tried.filter(|(_, it, after)| {
+        is_better(after, before) && (before.is_stuck() || gap(it, after) <= gap(&params, before))
+    });
+    let (means, params, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
+    Some(Remedy { goal, means, params })
+}
+
+/// The first check that saves all the lost data. If none does, the first with which a client is
+/// refused instead of losing its data.
+pub fn of_storage(run: &Run) -> Option<Remedy> {
+    let (params, losers) = (run.params, run.losers());
+    let was_fenced = params.storage == Policy::Fencing;
+    let check = |storage| (Means::Check(storage), Params { storage, fence_reads: false, ..params });
+    let fenced_reads = Params { storage: Policy::Fencing, fence_reads: true, ..params };
+    let candidates = if params.allows(Policy::Transaction) {
+        vec![(Means::Check(Policy::Transaction), Params { storage: Policy::Transaction, ..params })]
+    } else if params.profile().has_tokens {
+        vec![
+            check(Policy::Fencing),
+            (Means::FenceReads { was_fenced }, fenced_reads),
+            check(Policy::Conditional),
+        ]
+    } else {
+        vec![check(Policy::Conditional)]
+    };
+    let others = candidates.into_iter().filter(|(_, it)| *it != params);
+    let tried = others.filter_map(|(means, it)| Some((means, Run::of(it.checked()?))));
+    let safe: Vec<(Means, Run)> = tried.filter(|(_, run)| run.losers().is_empty()).collect();
+    let keeps = |run: &Run| {
+        run.saved.last().is_some_and(|last| losers.iter().all(|it| last.parts.contains(it)))
+    };
+    // If tokens are on, and data is lost all the same, this is about the gap, not about one client.
+    let closing = safe.iter().find(|(_, run)| was_fenced && run.params.fence_reads);
+    let only_loser = losers.first().copied().filter(|_| losers.len() == 1);
+    let (goal, (means, run)) = (closing.map(|it| (Goal::CloseGap, it)))
+        .or_else(|| {
+            safe.iter().find(|(_, run)| keeps(run)).map(|it| (Goal::SaveData(only_loser), it))
+        })
+        .or_else(|| safe.first().map(|it| (Goal::NoSilentLoss, it)))?;
+    Some(Remedy { goal, means: *means, params: run.params })
+}
+
+/// No lock brings back the job of a client that has died, so one missed job may be left.
+fn is_better(after: &Outcome, before: &Outcome) -> bool {
+    let is_quicker = after.class() == OutcomeClass::Safe && after.idle < before.idle;
+    after.ending == Ending::Complete
+        && after.class() >= OutcomeClass::Interrupted
+        && (after.class() > before.class() || after.missed < before.missed || is_quicker)
+}
+
+/// Settings of the service that end a whole class of harms.
+fn of_service(params: Params) -> Vec<Candidate> {
+    let keepalive = Duration::from_secs(30);
+    [
+        (
+            params.profile().is_pooled(),
+            Means::OwnConnection,
+            Params { pool: Pool::Session, ..params },
+        ),
+        (
+            params.profile().goes_by_client_clocks(),
+            Means::DatabaseClock,
+            Params { dbtime: true, ..params },
+        ),
+        (
+            !params.profile().has_lease() && keepalive < params.keepalive,
+            Means::Keepalive,
+            Params { keepalive, ..params },
+        ),
+    ]
+    .into_iter()
+    .filter_map(|(applies, means, remedy)| applies.then_some((means, remedy)))
+    .collect()
+}
+
+fn longest_work(run: &Run) -> Duration {
+    run.params.work.max(run.setup().clients[ClientId::A].work)
+}
+
+fn leased(params: Params, lease: Duration) -> Candidate {
+    // Some services have a minimum.
+    let granted = Params { lease, ..params }.profile().granted_lease;
+    let lease = lease.max(granted.finite().unwrap_or_default());
+    (Means::Lease(lease), Params { lease, ..params })
+}
+
+fn against_duplicates(run: &Run) -> Vec<Candidate> {
+    let (setup, params) = (run.setup(), run.params);
+    let hold = (setup.last_start().since(setup.first_start()) + ROUND).round_up(ROUND);
+    let with_lease = setup.granted_lease() < hold && !params.has_renewals();
+    let lease = if with_lease { hold } else { params.lease };
+    let held = (Means::Hold { with_lease }, Params { hold, lease, ..params });
+    let others = [
+        leased(params, (longest_work(run) * 2).round_up(ROUND).max(params.lease)),
+        (Means::Check(Policy::Idempotent), Params { storage: Policy::Idempotent, ..params }),
+    ];
+    // A hold of a whole period would stand in the way of the next job.
+    (hold < params.every).then_some(held).into_iter().chain(others).collect()
+}
+
+fn commit_first(params: Params) -> Candidate {
+    (Means::ReleaseAfterCommit, Params { unlock: Unlock::Confirmed, ..params })
+}
+
+/// A lease that reaches into the next period costs that job too, so its margin gives way.
+fn within_period(run: &Run, lease: Duration) -> Duration {
+    let (work, every) = (longest_work(run), run.params.every);
+    match !run.jobs.is_empty() && work < every && every <= lease {
+        true => ((work + every) / 2).round_up(Duration::from_secs(1)),
+        false => lease,
+    }
+}
+
+fn against_standstill(run: &Run) -> Vec<Candidate> {
+    let params = run.params;
+    let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
+    let every = (lease + params.hold).max(params.every);
+    let mut candidates = vec![
+        commit_first(params),
+        leased(params, within_period(run, lease)),
+        (Means::NoRenewal, Params { renew: Renewal::Off, ..params }),
+        (Means::Retry, Params { retry_job: true, ..params }),
+        (Means::NoHold, Params { hold: Duration::ZERO, ..params }),
+    ];
+    // A longer period would also hide a lock that is stuck.
+    if longest_work(run) >= params.every {
+        candidates.push((Means::Period, Params { every, ..params }));
+    }
+    candidates.extend(run.tries().find_map(|client| {
+        let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
+        let kill = Fault::crash(client.id).starting(Start::At(hang.from + lease));
+        let custom = run.params.as_custom();
+        Some((
+            Means::HealthCheck(client.id, lease),
+            Params { faults: custom.faults.with(kill)?, ..custom },
+        ))
+    }));
+    candidates
+}
+
+fn against_stepdowns(run: &Run) -> Vec<Candidate> {
+    let params = run.params;
+    let trouble = run
+        .setup()
+        .faults
+        .iter()
+        .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.length());
+    // client-go tries only once per interval, and its default interval grows with the lease.
+    let retry = match params.profile().is_timed_by_waiters() {
+        true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),
+        false => Duration::ZERO,
+    };
+    let deadline = (trouble + retry.max(Duration::from_secs(1))).round_up(ROUND);
+    let patient = Params { deadline: Some(deadline), ..params };
+    // A leader has to give up before its lease ends, or two can lead at once.
+    let lease = deadline + params.interval.unwrap_or(deadline / 2);
+    let longer = match !params.profile().has_lease()
+        || lease <= run.setup().granted_lease()
+            && deadline + params.interval_for(params.lease) <= params.lease
+    {
+        true => (Means::Deadline { deadline, lease: None }, patient),
+        false => {
+            let lease = lease.round_up(ROUND);
+            (Means::Deadline { deadline, lease: Some(lease) }, Params { lease, ..patient })
+        }
+    };
+    if longer.1.profile().granted_lease >= lease { vec![longer] } else { Vec::new() }
+}

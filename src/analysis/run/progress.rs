@@ -1,0 +1,96 @@
+//! Whether the work got done: the periods of a scheduled job, and the times when nobody worked.
+
+use super::parts::Interval;
+use super::{NEVER, Run};
+use crate::analysis::folds::Folds;
+use crate::sim::{Ending, EventKind, Judge, Observer as _, Period, Time, Trace};
+
+/// How many periods a picture makes room for, besides the last ones that differ.
+const FIRST_PERIODS: usize = 3;
+
+/// One period of a scheduled job.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ScheduledJob {
+    /// The number of the period.
+    pub period: Period,
+    /// When it was due.
+    pub due: Time,
+    /// How often its e-mail was accepted.
+    pub sent: usize,
+    /// Whether it is certain that nobody did it.
+    pub is_missed: bool,
+    /// Whether the picture makes room for it. The others repeat what it shows.
+    pub is_featured: bool,
+}
+
+/// The periods of a run, in order.
+pub fn jobs(trace: &Trace) -> Vec<ScheduledJob> {
+    let (folds, mut jobs) = (Folds::of(trace), Vec::new());
+    for (index, event) in trace.events.iter().enumerate() {
+        if let EventKind::PeriodBegan { period } = event.kind {
+            let is_featured = jobs.len() < 2 || !folds.is_repeat(index);
+            jobs.push(ScheduledJob {
+                period,
+                due: event.at,
+                sent: 0,
+                is_missed: false,
+                is_featured,
+            });
+        } else if let EventKind::WriteAccepted { write, .. } = event.kind
+            && let Some(job) = write.period.and_then(|it| jobs.get_mut(it.number() as usize - 1))
+        {
+            job.sent += 1;
+        }
+    }
+    // In a run that is cut short, the last periods are still open.
+    jobs.iter_mut()
+        .filter(|job| job.sent == 0)
+        .take(trace.outcome.missed as usize)
+        .for_each(|job| job.is_missed = true);
+    let featured = jobs.iter().filter(|job| job.is_featured).count();
+    let middle = jobs
+        .iter_mut()
+        .filter(|job| job.is_featured)
+        .take(featured.saturating_sub(2))
+        .skip(FIRST_PERIODS);
+    middle.for_each(|job| job.is_featured = false);
+    if let Some(last) = jobs.last_mut() {
+        last.is_featured = true;
+    }
+    jobs
+}
+
+/// The times without work. The wait for the very first grant is left out.
+pub fn idle(trace: &Trace) -> Vec<Interval> {
+    let (mut judge, mut idle) = (Judge::default(), Vec::new());
+    for event in &trace.events {
+        let before =
+            judge.idle_since().filter(|from| *from > trace.setup.first_start() && *from < event.at);
+        judge.observe(*event);
+        if let (Some(from), None) = (before, judge.idle_since()) {
+            idle.push(Interval { from, to: event.at });
+        }
+    }
+    let to = if trace.outcome.ending == Ending::Deadlock { NEVER } else { trace.end };
+    idle.extend(judge.idle_since().map(|from| Interval { from, to }));
+    idle
+}
+
+impl Run {
+    /// The longest time without work.
+    pub(crate) fn longest_idle(&self) -> Option<Interval> {
+        self.idle.iter().copied().max_by_key(Interval::length)
+    }
+
+    /// The most periods in a row without a job.
+    pub(crate) fn longest_miss(&self) -> &[ScheduledJob] {
+        self.jobs.rsplit(|job| !job.is_missed).max_by_key(|jobs| jobs.len()).unwrap_or_default()
+    }
+
+    /// Whether the picture makes room for a moment.
+    pub(crate) fn is_featured(&self, at: Time) -> bool {
+        self.jobs[..self.jobs.partition_point(|job| job.due <= at)]
+            .last()
+            .is_none_or(|job| job.is_featured)
+    }
+}

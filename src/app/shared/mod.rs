@@ -1,0 +1,24 @@
+//! What the pages have in common: the state of a run, its picture, and the panels below it.
+
+pub mod animation;
+pub mod background;
+pub mod browser;
+pub mod canvas;
+pub mod caption;
+pub mod compare;
+pub mod download;
+pub mod embed;
+pub mod fault_lanes;
+pub mod faults;
+pub mod handles;
+pub mod moments;
+pub mod options;
+pub mod page;
+pub mod panels;
+pub mod player;
+pub mod sentence;
+pub mod share;
+pub mod shortcuts;
+pub mod stage;
+pub mod steps;
+pub mod time_slicing;

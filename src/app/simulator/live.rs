@@ -1,0 +1,48 @@
+//! A small figure that plays a run beside a text.
+
+use leptos::prelude::*;
+
+use crate::app::shared::caption::PlayButton;
+use crate::app::shared::page::Page;
+use crate::app::shared::stage::Stage;
+use crate::link::Query;
+use crate::picture::Place;
+use crate::text::sentence;
+
+/// A run, told in a sentence and shown in a small picture.
+#[component]
+pub fn Live(
+    /// Which run, as a link has it.
+    #[prop(into)]
+    run: Signal<Query>,
+    /// Whether the end of another run is played as soon as it is shown.
+    #[prop(optional)]
+    plays: bool,
+) -> impl IntoView {
+    let page = Page::new(&run.get_untracked().print(), Place::Beside);
+    Effect::new(move |has_shown: Option<()>| {
+        let run = run.get();
+        page.player.show_whole_run();
+        page.query.set(run);
+        if plays && has_shown.is_some() {
+            page.play(page.scene.get_untracked().story.decisive());
+        }
+    });
+    let link = move || ["?", &page.query.get().print()].concat();
+    let says = move || match &page.sight.get().moment {
+        Some(moment) => moment.caption.clone(),
+        None => page.scene.get().verdict.title.clone(),
+    };
+    let is_bad = move || match &page.sight.get().moment {
+        Some(moment) => moment.tells_loss,
+        None => page.scene.get().verdict.is_bad,
+    };
+    view! {
+        <p class="told">{move || sentence(&page.scene.get().run)} " " <a href=link>"Show above"</a></p>
+        <Stage page />
+        <div class="strip" class:bad=is_bad>
+            <PlayButton page />
+            <p class="cap" aria-live="polite">{says}</p>
+        </div>
+    }
+}

@@ -1,0 +1,4 @@
+// For LeaderElectionConfig. In ctrl.Options, wrap each value in ptr.To().
+LeaseDuration: {LeaseDuration},
+RenewDeadline: {RenewDeadline},
+RetryPeriod:   {RetryPeriod},

@@ -1,0 +1,2 @@
+// In zoo.cfg: tickTime={tickTime}
+CuratorFrameworkFactory.builder().sessionTimeoutMs({sessionTimeoutMs})

@@ -1,0 +1,1 @@
+$schedule->command('job')->withoutOverlapping({withoutOverlapping});

@@ -1,0 +1,1 @@
+const lock = await redlock.acquire(["job"], {duration}, { retryDelay: {retryDelay} });

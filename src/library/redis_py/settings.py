@@ -1,0 +1,1 @@
+lock = client.lock("job", timeout={timeout}, sleep={sleep})

@@ -1,0 +1,2 @@
+config.setLockWatchdogTimeout({lockWatchdogTimeout});
+lock.lock({leaseTime}, TimeUnit.MILLISECONDS);

@@ -1,0 +1,1 @@
+mutex := rs.NewMutex("job", redsync.WithExpiry({WithExpiry}))

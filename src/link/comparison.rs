@@ -1,0 +1,104 @@
+//! The second run of a comparison, written as its differences from the first.
+
+use super::notice::Notice;
+use super::params::Params;
+use super::reader::Reader;
+use super::schema::{KEYS, Key};
+use super::value::Value;
+use super::{Query, View};
+
+impl Query {
+    /// The second run, or `None` if it would be the same as this one. Keys that make no difference
+    /// to it have the values of the first run.
+    pub fn other(&self) -> Option<Query> {
+        let view = View { compare: None, ..self.view };
+        let settle = |params: Params| Query { params: params.settled(), view };
+        let run = settle(self.params);
+        let mut other = settle(self.view.compare?);
+        let counts = other.params;
+        for key in KEYS.iter().filter(|key| !(key.matters)(&counts)) {
+            (key.set)(&mut other, (key.get)(&run));
+        }
+        // The copied faults may need a client or a server that this run does not have.
+        let other = settle(other.params);
+        let differs = run.differences(&other).next().is_some();
+        differs.then_some(other)
+    }
+
+    /// The keys whose values differ in another query, without those that make no difference to its
+    /// run.
+    pub fn differences(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
+        KEYS.iter()
+            .copied()
+            .filter(|key| (key.get)(self) != (key.get)(other) && (key.matters)(&other.params))
+    }
+
+    /// Sets a key of this run. If the second run has the same value, it changes too, so that the
+    /// two runs get no new difference.
+    pub fn set(&mut self, key: &Key, value: Value) {
+        if let Some(params) = self.view.compare {
+            let mut other = Query { params, ..*self };
+            if (key.get)(&other) == (key.get)(self) {
+                (key.set)(&mut other, value);
+                self.view.compare = Some(other.params);
+            }
+        }
+        (key.set)(self, value);
+    }
+
+    /// Gives this run other settings, as if each changed key were [set](Query::set) one by one.
+    pub fn turn_into(&mut self, params: Params) {
+        let wanted = Query { params, ..*self };
+        for key in KEYS {
+            let value = (key.get)(&wanted);
+            if value != (key.get)(self) {
+                self.set(key, value);
+            }
+        }
+    }
+
+    /// Reads the value of `compare`, and puts that run beside this one. Returns the mistakes in it.
+    pub(super) fn read_other(&mut self, text: &str) -> Vec<Notice> {
+        let mut reader = Reader::new(self.settled());
+        for entry in text.split(';').filter(|entry| !entry.is_empty()) {
+            let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
+            match KEYS.iter().find(|key| key.name == name && key.is_of_run()) {
+                Some(key) => reader.read(key, value),
+                None => reader.notices.push(Notice::unknown(name)),
+            }
+        }
+        reader.check();
+        self.put_beside(reader.query.params);
+        reader.notices
+    }
+
+    /// Puts another run beside this one, unless both are the same.
+    pub fn put_beside(&mut self, params: Params) {
+        self.view.compare = Some(params);
+        self.view.compare = self.other().map(|other| other.params);
+    }
+}
+
+/// A series of changes to a run, for example while a slider is dragged. When its value passes that
+/// of the second run, both are the same for a moment, and [`Query::set`] would then keep them the
+/// same. So each change starts from the query before the first one.
+#[derive(Default)]
+pub struct Chain(Option<(Query, Query)>);
+
+impl Chain {
+    /// The shown query with other settings for its run. If nothing else has changed the runs since
+    /// the last call, the change starts from the query before the first one.
+    pub fn turn(&mut self, shown: Query, params: Params) -> Query {
+        let runs = |query: &Query| {
+            let Query { params, view } = query.settled();
+            (params, view.compare)
+        };
+        let goes_on = self.0.filter(|(_, last)| runs(last) == runs(&shown));
+        let base = goes_on.map_or(shown, |(base, _)| base);
+        let view = View { compare: base.view.compare, ..shown.view };
+        let mut query = Query { params: base.params, view };
+        query.turn_into(params);
+        self.0 = Some((base, query));
+        query
+    }
+}

@@ -1,0 +1,198 @@
+//! Finds free space for words in a picture.
+
+use super::metrics::width;
+
+/// How much it matters that words do not cover something.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Weight {
+    /// Never: words and marks.
+    Solid,
+    /// Rather not: a place at which time is torn.
+    Tear,
+    /// If there is another place: a line.
+    Line,
+}
+
+/// A rectangle: left, top, right, bottom.
+pub type Area = (f64, f64, f64, f64);
+
+/// Which parts of a picture are taken.
+#[derive(Clone, Debug, Default)]
+pub struct FreeSpace {
+    taken: Vec<(Area, Weight)>,
+}
+
+/// Where words would like to stand.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Near {
+    /// They begin here.
+    Start(f64),
+    /// Their middle is here.
+    Middle(f64),
+    /// They end at the first place, or begin at the second one if there is no room before the
+    /// first.
+    Beside(f64, f64),
+}
+
+/// Where words can go, and how large they are.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Wish {
+    /// Where the words would like to stand.
+    pub near: Near,
+    /// How far away from there they may stand.
+    pub far: f64,
+    /// The column at which their room begins.
+    pub from: f64,
+    /// The column at which their room ends.
+    pub to: f64,
+    /// The middle of the letters' height.
+    pub y: f64,
+    /// The size of the font.
+    pub size: i32,
+    /// Whether it is bold.
+    pub is_bold: bool,
+    /// The room for a sign before the words.
+    pub lead: f64,
+    /// The distance from other things, to the left and to the right.
+    pub margin: f64,
+    /// What the words must not cover. Each entry is tried only if there is no place for the one
+    /// before.
+    pub keeps_off: &'static [Weight],
+}
+
+/// A place that was found.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Placed {
+    /// Where it begins.
+    pub x: f64,
+    /// How wide it is, with the room for the sign.
+    pub width: f64,
+    /// The words that have room there.
+    pub words: String,
+    /// Whether they cover a line or a tear.
+    pub is_over: bool,
+}
+
+impl FreeSpace {
+    /// Keeps words away from an area.
+    pub fn take(&mut self, area: Area, weight: Weight) {
+        self.taken.push((area, weight));
+    }
+
+    /// Whether an area is free of all that matters as much as `weight`, or more.
+    pub fn is_free(&self, (left, top, right, bottom): Area, weight: Weight) -> bool {
+        !self.taken.iter().any(|&((l, t, r, b), other)| {
+            other <= weight && left < r && right > l && top < b && bottom > t
+        })
+    }
+
+    /// Takes a place for the longest of several wordings that has room, as near as can be.
+    pub fn place(&mut self, wordings: &[String], wish: &Wish) -> Option<Placed> {
+        let half = f64::from(wish.size) * 0.58;
+        let (top, bottom) = (wish.y - half, wish.y + half);
+        for words in wordings {
+            let width = wish.lead + width(words, wish.size, wish.is_bold);
+            if width > wish.to - wish.from {
+                continue;
+            }
+            let near = match wish.near {
+                Near::Start(x) => x,
+                Near::Middle(x) => x - width / 2.0,
+                Near::Beside(end, _) if end - width > wish.from => end - width,
+                Near::Beside(_, start) => start,
+            };
+            for &weight in wish.keeps_off {
+                let Some(x) = self.nearest(near, width, (top, bottom), weight, wish) else {
+                    continue;
+                };
+                let area = (x, top, x + width, bottom);
+                let is_over = !self.is_free(area, Weight::Line);
+                self.take(area, Weight::Solid);
+                return Some(Placed { x, width, words: words.clone(), is_over });
+            }
+        }
+        None
+    }
+
+    /// The free place that is nearest to `near`: there, at one of the ends, or beside something.
+    fn nearest(
+        &self,
+        near: f64,
+        width: f64,
+        (top, bottom): (f64, f64),
+        weight: Weight,
+        wish: &Wish,
+    ) -> Option<f64> {
+        let margin = wish.margin;
+        let beside = self
+            .taken
+            .iter()
+            .filter(|&&((_, t, _, b), other)| other <= weight && top < b && bottom > t);
+        let beside = beside.flat_map(|&((left, _, right, _), _)| {
+            [right + margin + 0.1, left - width - margin - 0.1]
+        });
+        let fits = |&x: &f64| {
+            x >= wish.from - 0.01
+                && x + width <= wish.to + 0.01
+                && (x - near).abs() <= wish.far
+                && self.is_free((x - margin, top, x + width + margin, bottom), weight)
+        };
+        [near, wish.from, wish.to - width]
+            .into_iter()
+            .chain(beside)
+            .filter(fits)
+            .min_by(|one, other| (one - near).abs().total_cmp(&(other - near).abs()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const WISH: Wish = Wish {
+        near: Near::Start(10.0),
+        far: f64::INFINITY,
+        from: 0.0,
+        to: 200.0,
+        y: 20.0,
+        size: 12,
+        is_bold: false,
+        lead: 0.0,
+        margin: 3.0,
+        keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
+    };
+
+    fn place(room: &mut FreeSpace, wordings: &[&str]) -> Option<Placed> {
+        room.place(&wordings.iter().map(|&words| words.into()).collect::<Vec<String>>(), &WISH)
+    }
+
+    #[test]
+    fn words_stand_beside_what_is_there_already() {
+        let mut room = FreeSpace::default();
+        assert_eq!(place(&mut room, &["first"]).map(|placed| placed.x), Some(10.0));
+        let second = place(&mut room, &["second"]).expect("there is room");
+        assert!(second.x > 10.0 + width("first", 12, false));
+        room.take((0.0, 0.0, 200.0, 40.0), Weight::Solid);
+        assert_eq!(place(&mut room, &["third"]), None);
+    }
+
+    #[test]
+    fn words_become_shorter_before_they_cover_anything_that_is_solid() {
+        let mut room = FreeSpace::default();
+        room.take((60.0, 0.0, 200.0, 40.0), Weight::Solid);
+        let placed = place(&mut room, &["much too long to stand there", "short"]);
+        assert_eq!(placed.map(|placed| placed.words), Some("short".into()));
+    }
+
+    #[test]
+    fn words_cover_a_line_only_where_there_is_no_other_place() {
+        let mut room = FreeSpace::default();
+        room.take((20.0, 0.0, 22.0, 40.0), Weight::Line);
+        assert!(!place(&mut room, &["beside"]).expect("there is room").is_over);
+        let mut room = FreeSpace::default();
+        for x in 0..20 {
+            room.take((f64::from(x) * 10.0, 0.0, f64::from(x) * 10.0 + 1.0, 40.0), Weight::Line);
+        }
+        assert!(place(&mut room, &["over"]).expect("there is room").is_over);
+    }
+}

@@ -1,0 +1,234 @@
+//! Draws the lane of the lock: who has it, as the lock service sees it.
+
+use super::Form;
+use super::drawing::{Drawing, Layer};
+use super::lanes::Lane;
+use super::placement::{Ground, Label, Priority, Request};
+use crate::analysis::run::{DelayedMessage, ServiceFault, ServiceFaultKind, Turn};
+use crate::picture::collision::{Near, Weight, Wish};
+use crate::picture::palette::{Ink, Shade};
+use crate::picture::shape::{Look, Pen, Point};
+use crate::sim::Duration;
+use crate::text::labels;
+
+impl Drawing<'_> {
+    pub fn draw_lock(&mut self) {
+        let Some(lane) = self.lanes.lock else {
+            return;
+        };
+        let run = self.run;
+        for (index, turn) in self.turns() {
+            self.draw_news(lane, index, turn);
+        }
+        if run.servers().is_some() {
+            self.draw_servers(lane);
+        } else {
+            for (_, turn) in self.turns() {
+                self.draw_turn(lane, turn);
+            }
+        }
+        for span in &run.held_back {
+            if !self.sees(span.from) {
+                continue;
+            }
+            let (from, to) = (self.x(span.from), self.seen_x(span.to));
+            let (at, size) = ((from, lane.top + 1.0), (to - from, lane.height - 2.0));
+            self.rect(Layer::Bar, at, size, Look::fill(Ink::Soft).edge(Ink::Mute, 1.5));
+            self.hatch(Layer::Bar, (from, lane.top), (to - from, lane.height), Ink::Hair, 11.0);
+            let words = labels::held_back(span.length());
+            let label = self.in_bar(words, from, self.x(span.to), lane.middle(), Ink::Ink);
+            self.label(Priority::Fault, Label { ground: Ground::Own(Ink::Soft), ..label });
+        }
+        for fault in &run.service_faults {
+            if matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage) {
+                self.draw_leaderless(lane, fault);
+            }
+            self.ask(Priority::Fault, Request::Pin(*fault));
+        }
+    }
+
+    /// A line from the lock to the client that learns that it has got it.
+    fn draw_news(&mut self, lane: Lane, index: usize, turn: &Turn) {
+        let client = self.run.holder(index);
+        let Some(got) = client.got.filter(|_| client.turn == Some(index)) else {
+            return;
+        };
+        let is_crowded = self.run.clients.len() > 3
+            || self.lanes.sizes.has_names_above() && self.x(got) - self.left < 40.0;
+        let is_lost =
+            |delayed: &DelayedMessage| delayed.at == turn.span.from && delayed.by.is_none();
+        if is_crowded
+            || client.delays.iter().any(is_lost)
+            || !self.sees(got)
+            || got.since(turn.span.from) > Duration::from_secs(2)
+        {
+            return;
+        }
+        let from = self.x(turn.span.from).max(self.left + 1.0);
+        let to = self.x(got).max(from);
+        let top = self.lanes.client(turn.client).top;
+        let pen = Pen::new(Ink::Client(turn.client, Shade::Edge), 2.0);
+        self.line(Layer::Wire, (from + 1.0, lane.bottom()), (to + 1.0, top), pen);
+        self.space.take((from - 1.0, lane.bottom(), to + 3.0, top), Weight::Line);
+    }
+
+    /// A full bar until the lease is over, and a thin one until the service has noticed.
+    fn draw_turn(&mut self, lane: Lane, turn: &Turn) {
+        if !self.sees(turn.span.from) {
+            return;
+        }
+        let (from, over) = (self.x(turn.span.from), self.seen_x(turn.lease_over));
+        let to = self.seen_x(turn.span.to);
+        let look = Self::own(turn.client);
+        let size = ((over - from).max(3.0), lane.height);
+        self.round_rect(Layer::Bar, (from, lane.top), size, 3.0, look);
+        if to - over > 3.0 {
+            self.rect(Layer::Bar, (over - 2.0, lane.middle() - 4.0), (to - over + 2.0, 8.0), look);
+        }
+        let (over, to) = (self.x(turn.lease_over), self.x(turn.span.to));
+        let renewals = self.draw_renewals(lane, turn);
+        let words = labels::turn(self.run, turn, renewals);
+        let label =
+            self.in_bar(words, from, over, lane.middle(), Ink::Client(turn.client, Shade::On));
+        let near = Near::Start(from + if to - from < 40.0 { 5.0 } else { 9.0 });
+        let wish = Wish { near, ..label.wish };
+        self.label(
+            Priority::Lock,
+            Label { wish, ground: Ground::OverTears(Ink::of(turn.client)), ..label },
+        );
+    }
+
+    /// Draws a notch for each renewal. Returns how many there are.
+    fn draw_renewals(&mut self, lane: Lane, turn: &Turn) -> usize {
+        let own = self.run.tries().filter(|client| client.id == turn.client);
+        let is_within = |at: &&crate::sim::Time| {
+            **at > turn.span.from && **at < turn.lease_over.min(self.axis.end())
+        };
+        let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
+        let renewals: Vec<_> = renewals.copied().collect();
+        for &at in self.thinned(&renewals, 12.0, |at| (**at, **at)) {
+            let x = self.x(at);
+            self.space.take((x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 3.0), Weight::Solid);
+            if self.sees(at) {
+                let corners =
+                    [(x - 5.0, lane.top - 1.0), (x + 5.0, lane.top - 1.0), (x, lane.top + 5.0)];
+                self.area(Layer::Mark, corners, Look::fill(Ink::Paper));
+            }
+        }
+        renewals.len()
+    }
+
+    fn draw_leaderless(&mut self, lane: Lane, fault: &ServiceFault) {
+        let (from, to) = (self.x(fault.span.from), self.seen_x(fault.span.to));
+        if self.sees(fault.span.from) {
+            let (at, size) = ((from, lane.top + 4.0), (to - from, lane.height - 8.0));
+            self.rect(Layer::Mark, at, size, Look::fill(Ink::Soft).edge(Ink::Ink, 1.5));
+            self.hatch(Layer::Mark, at, size, Ink::Mute, 8.0);
+        }
+        let area = (from, lane.top, self.x(fault.span.to), lane.bottom());
+        self.space.take(area, Weight::Solid);
+    }
+
+    /// What happens to the service stands on a pin below the lock.
+    pub fn pin(&mut self, fault: &ServiceFault) {
+        let Some(lane) = self.lanes.lock else {
+            return;
+        };
+        let next = self.lanes.clients[0].top;
+        let has_names_above = self.lanes.sizes.has_names_above();
+        let y = if has_names_above { next - 10.0 } else { (lane.bottom() + next) / 2.0 };
+        let x = self.x(fault.span.from).max(self.left + 7.0).min(self.right - 7.0);
+        let wish = Wish {
+            near: Near::Start(x - 7.0),
+            far: if has_names_above { 26.0 } else { 12.0 },
+            from: self.left,
+            to: self.right,
+            y,
+            size: self.font,
+            is_bold: true,
+            lead: 20.0,
+            margin: 3.0,
+            keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
+        };
+        let placed = self.space.place(&labels::service_fault(self.run, fault), &wish);
+        // Without words the sign stands alone, and without room there is only the line.
+        let alone = (x - 8.0, y - 8.0, x + 8.0, y + 8.0);
+        let has_sign = placed.is_some() || self.space.is_free(alone, Weight::Solid);
+        if placed.is_none() && has_sign {
+            self.space.take(alone, Weight::Solid);
+        }
+        if !self.sees(fault.span.from) {
+            return;
+        }
+        let sign = placed.as_ref().map_or(x, |placed| placed.x + 7.0);
+        if (sign - x).abs() < 12.0 {
+            self.line(Layer::Mark, (x, lane.top - 3.0), (x, y - 7.0), Pen::new(Ink::Ink, 2.0));
+        } else {
+            let bend = (x, lane.bottom() + 3.0);
+            self.line(Layer::Mark, (x, lane.top - 3.0), bend, Pen::new(Ink::Ink, 2.0));
+            self.line(Layer::Mark, bend, (sign, y), Pen::new(Ink::Ink, 1.5));
+        }
+        if let Some(placed) = &placed {
+            let (at, size) = ((placed.x - 2.0, y - 9.0), (placed.width + 4.0, 18.0));
+            self.rect(Layer::Text, at, size, Look::fill(Ink::Paper));
+            self.text(Layer::Text, (placed.x + 20.0, y), &placed.words, self.font, true, Ink::Ink);
+        }
+        if !has_sign {
+            return;
+        }
+        self.disc(Layer::Top, (sign, y), 7.0, Look::fill(Ink::Paper).edge(Ink::Ink, 2.0));
+        match fault.kind {
+            ServiceFaultKind::ClockJumped | ServiceFaultKind::ClockSlewed(_) => {
+                self.hands((sign, y))
+            }
+            ServiceFaultKind::Leaderless
+            | ServiceFaultKind::Promoted
+            | ServiceFaultKind::Outage
+            | ServiceFaultKind::Revoked
+            | ServiceFaultKind::Restarted => {
+                self.cross((sign, y), 2.6, Pen::new(Ink::Ink, 1.8));
+            }
+        }
+    }
+
+    /// The hands that turn a small disc into a clock.
+    pub fn hands(&mut self, (x, y): Point) {
+        let hands = [(x, y - 4.0), (x, y), (x + 3.0, y + 1.5)];
+        self.path(Layer::Top, &hands, Pen::new(Ink::Ink, 1.6));
+    }
+
+    /// A red ground behind the clients that may rely on the lock at once.
+    pub fn draw_overlap(&mut self) {
+        let Some(overlap) =
+            self.run.lease_overlap.as_ref().filter(|overlap| self.sees(overlap.span.from))
+        else {
+            return;
+        };
+        let lanes: Vec<Lane> = overlap.clients.iter().map(|&id| self.lanes.client(id)).collect();
+        let [first, last] = [lanes[0], lanes[lanes.len() - 1]];
+        let (from, to) = (self.x(overlap.span.from), self.seen_x(overlap.span.to));
+        let (top, bottom) = (first.top - 4.0, last.bottom() + 4.0);
+        let size = (to - from, bottom - top);
+        self.rect(Layer::Back, (from, top), size, Look::fill(Ink::BadSoft));
+        for x in [from, to] {
+            self.line(Layer::Back, (x, top), (x, bottom), Pen::new(Ink::Bad, 1.5));
+        }
+        if self.view.form == Form::Thin {
+            return;
+        }
+        let words = labels::overlap(overlap, self.run.setup());
+        let to = self.x(overlap.span.to);
+        let y = if self.lanes.sizes.has_names_above() {
+            last.top - 10.0
+        } else {
+            // A third client may lie between the two, so the words go right above the last.
+            let above =
+                self.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
+            (above.bottom() + last.top) / 2.0
+        };
+        let note =
+            self.note(words, Near::Middle((from + to) / 2.0), y, overlap.span.from, Ink::Bad);
+        let wish = Wish { from: from + 3.0, to: to - 3.0, size: 13, margin: 1.0, ..note.wish };
+        self.label(Priority::Conflict, Label { wish, ground: Ground::Own(Ink::BadSoft), ..note });
+    }
+}

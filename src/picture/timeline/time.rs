@@ -1,0 +1,180 @@
+//! Draws the time axis and the line for the present moment.
+
+use super::drawing::{Drawing, Layer};
+use crate::picture::collision::Weight;
+use crate::picture::metrics::width;
+use crate::picture::palette::Ink;
+use crate::picture::shape::{Look, Pen, Point};
+use crate::sim::Time;
+use crate::text::{MOST_IN_SECONDS, instant};
+
+const MINUTE: u64 = 60_000_000;
+const HOUR: u64 = 60 * MINUTE;
+
+/// How far apart the marks on the axis can be, in microseconds.
+const STEPS: [u64; 22] = [
+    10_000,
+    20_000,
+    50_000,
+    100_000,
+    200_000,
+    500_000,
+    1_000_000,
+    2_000_000,
+    5_000_000,
+    10_000_000,
+    20_000_000,
+    MINUTE,
+    2 * MINUTE,
+    5 * MINUTE,
+    10 * MINUTE,
+    30 * MINUTE,
+    HOUR,
+    2 * HOUR,
+    6 * HOUR,
+    12 * HOUR,
+    24 * HOUR,
+    96 * HOUR,
+];
+
+/// The size of the numbers on the axis.
+const SIZE: i32 = 12;
+
+impl Drawing<'_> {
+    /// Where time is torn out, there is a strip of bare paper through all lanes.
+    pub fn draw_tears(&mut self) {
+        let (top, bottom) = (self.lanes.sizes.top - 7.0, self.lanes.bottom() + 7.0);
+        for (left, right) in self.axis.tears().collect::<Vec<_>>() {
+            let (left, right) = (self.left + left, self.left + right);
+            self.space.take((left - 1.0, 0.0, right + 1.0, self.lanes.axis + 30.0), Weight::Tear);
+            if left > self.edge() {
+                continue;
+            }
+            let edge = |x: f64| {
+                let teeth = ((bottom - top) / 9.0).ceil() as u32;
+                let tooth = move |tooth: u32| {
+                    let side = if tooth.is_multiple_of(2) { -2.5 } else { 2.5 };
+                    (x + side, top + f64::from(tooth) * 9.0)
+                };
+                (0..teeth).map(tooth).chain([(x, bottom)]).collect::<Vec<Point>>()
+            };
+            let edges = [edge(left + 2.0), edge(right - 2.0)];
+            let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
+            self.area(Layer::Tear, around, Look::fill(Ink::Paper));
+            for edge in &edges {
+                self.path(Layer::Tear, edge, Pen::new(Ink::Mute, 1.0));
+            }
+        }
+    }
+
+    pub fn draw_axis(&mut self) {
+        if self.lanes.sizes.axis == 0.0 {
+            return;
+        }
+        let y = self.lanes.axis;
+        let mut from = self.left;
+        let tears: Vec<(f64, f64)> =
+            self.axis.tears().map(|(l, r)| (self.left + l, self.left + r)).collect();
+        for &(left, right) in &tears {
+            self.line(Layer::Text, (from, y), (left, y), Pen::new(Ink::Hair, 1.0));
+            for x in [left, right] {
+                self.line(
+                    Layer::Text,
+                    (x - 2.5, y + 4.0),
+                    (x + 2.5, y - 4.0),
+                    Pen::new(Ink::Mute, 1.5),
+                );
+            }
+            from = right;
+        }
+        self.line(Layer::Text, (from, y), (self.right, y), Pen::new(Ink::Hair, 1.0));
+        self.draw_marks(y, &tears);
+    }
+
+    fn draw_marks(&mut self, y: f64, tears: &[(f64, f64)]) {
+        let is_wide = |&&step: &&u64| {
+            let least = match self.lanes.sizes.has_names_above() {
+                true if step < 1_000_000 => 44.0,
+                true => 30.0,
+                false => 62.0,
+            };
+            step as f64 / 1e6 * self.axis.scale() >= least
+        };
+        let step = *STEPS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
+        let marks = self.axis.whole().flat_map(|(from, to)| {
+            let first = from.as_micros().div_ceil(step);
+            (first..=to.as_micros() / step).map(move |mark| Time::from_micros(mark * step))
+        });
+        let marks: Vec<Time> = marks.collect();
+        for &at in &marks {
+            self.line(
+                Layer::Text,
+                (self.x(at), y),
+                (self.x(at), y + 4.0),
+                Pen::new(Ink::Hair, 1.0),
+            );
+        }
+        // The first and the last number have the unit, and come before those between.
+        let mut taken: Vec<(f64, f64)> = Vec::new();
+        let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
+        // In a long run every number has its units, and whole minutes come first.
+        let is_long = self.axis.end() > Time::ZERO + MOST_IN_SECONDS;
+        let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
+        for (at, unit) in
+            minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
+        {
+            let words = if is_long { instant(at) } else { format!("{at}{unit}") };
+            let (x, length) = (self.x(at), width(&words, SIZE, false));
+            let left = (x - length / 2.0).min(self.right - length).max(self.left);
+            let right = left + length;
+            let covers = taken.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
+            let is_torn = |&(from, to): &(f64, f64)| {
+                left < to + 3.0 && right > from - 3.0 && x >= from - 4.0 && x <= to + 4.0
+            };
+            if !covers && !tears.iter().any(is_torn) {
+                taken.push((left, right));
+                self.text(Layer::Text, (left, y + 13.0), &words, SIZE, false, Ink::Mute);
+            }
+        }
+    }
+
+    /// While the story is told, a line ends what has happened so far.
+    pub fn draw_now(&mut self) {
+        let Some(now) = self.now() else {
+            return;
+        };
+        let x = self.x(now);
+        let lanes = self.lanes.lock.iter().chain(&self.lanes.clients).chain([&self.lanes.storage]);
+        for lane in lanes.chain(&self.lanes.other_storage).copied().collect::<Vec<_>>() {
+            let (top, bottom) = ((x, lane.top - 2.0), (x, lane.bottom() + 2.0));
+            self.line(Layer::Mark, top, bottom, Pen::new(Ink::Mute, 1.5));
+        }
+        if self.lanes.sizes.axis > 0.0 {
+            let y = self.lanes.axis;
+            let corners = [(x, y), (x - 5.0, y + 8.0), (x + 5.0, y + 8.0)];
+            self.area(Layer::Top, corners, Look::fill(Ink::Ink));
+        }
+        self.draw_message();
+    }
+
+    /// A message on its way.
+    fn draw_message(&mut self) {
+        let moment = self.view.moment;
+        let Some((message, part)) = moment.and_then(|moment| moment.message.as_ref()) else {
+            return;
+        };
+        let client = self.lanes.client(message.client);
+        let (from, to) = if message.is_grant {
+            let Some(lock) = self.lanes.lock else {
+                return;
+            };
+            (lock.bottom(), client.top)
+        } else {
+            (client.bottom(), self.lanes.storage.top)
+        };
+        let radius = if self.lanes.sizes.disc > 0.0 { self.lanes.sizes.disc } else { 6.0 } + 3.0;
+        let x = self.edge().max(self.left + radius);
+        let y = from + (to - from) * part;
+        self.carrier(message.client, (x, from), (x, y), radius, &message.carries);
+    }
+}

@@ -1,0 +1,42 @@
+//! Every sentence about a run. It words what [`analysis`](crate::analysis) has found, and cannot run
+//! the model.
+//!
+//! The log and the captions are two voices for the same moments: see [`say`]. They share their
+//! vocabulary with the [`verdict`] and the [`labels`].
+
+mod button;
+pub mod chooser;
+pub mod comparison;
+pub mod editor;
+mod facts;
+mod faults;
+pub mod labels;
+pub mod limits;
+mod log;
+mod moments;
+mod names;
+mod phrases;
+pub mod quiz;
+pub mod search;
+mod services;
+pub mod settings;
+mod status;
+mod verdict;
+
+pub use button::button;
+pub use facts::{facts, property_clause};
+pub use faults::{fault_choice, fault_names, message_name};
+pub use log::{Line, log, log_text};
+pub use moments::{Voice, intro, plain_turns, say, sending};
+pub use names::{
+    MOST_IN_SECONDS, actor_name, capital, check_word, class_meaning, class_name, clients, clock,
+    exact, instant, list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name,
+    server_name, service_name, stored_name, unbroken, why_unavailable, workload_name,
+};
+pub use phrases::{
+    about, before_length, besides_work, carried, check, happens, lines, never_get_the_lock, number,
+    owners, seconds, sentence, then, times, workload_clause,
+};
+pub use services::service_words;
+pub use status::status;
+pub use verdict::{Verdict, shortest_loss, verdict};

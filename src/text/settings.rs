@@ -1,0 +1,142 @@
+//! The settings of a run in words: what can be chosen in the page's controls.
+//! All other texts use the same names.
+
+use super::names::{exact, instant, policy_name, scenario_name, service_name, workload_name};
+use crate::library::{BrokenRule, refusal};
+use crate::link::schema::name;
+use crate::link::{
+    ClockSetting, JobOfA, Key, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
+    Shutdown, TokenSource, Value, faults,
+};
+use crate::sim::{Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind};
+
+/// What a key of a query is set to.
+pub fn value(key: &Key, query: &Query) -> String {
+    let printed = key.kind.print((key.get)(query));
+    match (key.name, (key.get)(query)) {
+        (name::LEASE, Value::Length(_)) => lease(query),
+        (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
+        (name::SLEW, _) => printed + " ppm",
+        (_, Value::Length(length)) => exact(length),
+        (_, Value::Switch(on)) => if on { "yes" } else { "no" }.into(),
+        (_, Value::Faults(list)) => {
+            list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
+        }
+        (_, Value::Starts(starts)) => {
+            let asks = |client| format!("{client} at {}", instant(starts.of(client)));
+            query.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
+        }
+        (key, Value::Word(word)) => choice(key, word).into(),
+        (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Ask(_)) => printed,
+    }
+}
+
+/// The name of a word that a key can have, or the word itself if it needs no other name.
+pub fn choice(key: &str, word: &'static str) -> &'static str {
+    named(key, word).unwrap_or(word)
+}
+
+fn named(key: &str, word: &str) -> Option<&'static str> {
+    Some(match key {
+        name::SERVICE => service_name(ServiceKind::from_word(word)?),
+        name::SCENARIO => scenario_name(Scenario::from_word(word)?),
+        name::STORAGE => policy_name(Policy::from_word(word)?),
+        name::RENEW => match Renewal::from_word(word)? {
+            Renewal::Auto => "As its library does",
+            Renewal::On => "Yes",
+            Renewal::Off => "No",
+            Renewal::Work => "Until it sends its write",
+        },
+        name::WORKLOAD => workload_name(WorkloadKind::from_word(word)?),
+        name::UNLOCK => match Unlock::from_word(word)? {
+            Unlock::Confirmed => "After the commit",
+            Unlock::Early => "Before the commit",
+        },
+        name::SHUTDOWN => match Shutdown::from_word(word)? {
+            Shutdown::Auto => "Does as its library does",
+            Shutdown::Release => "Releases its lock",
+            Shutdown::Keep => "Leaves its lock behind",
+        },
+        name::POOL => match Pool::from_word(word)? {
+            Pool::Session => "None, or by session",
+            Pool::Transaction => "PgBouncer, by transaction",
+        },
+        name::TOKEN => match TokenSource::from_word(word)? {
+            TokenSource::None => "None",
+            TokenSource::Incr => "From a counter (INCR)",
+        },
+        name::RELEASE => match ReleaseMode::from_word(word)? {
+            ReleaseMode::Safe => "Deletes the key if it is its own",
+            ReleaseMode::Naive => "Deletes the key, whosever it is",
+        },
+        name::EXTEND => match RenewMode::from_word(word)? {
+            RenewMode::Safe => "Fails",
+            RenewMode::Naive => "Sets it anew if it is gone",
+            RenewMode::Blind => "Gives it more time, whosever it is",
+        },
+        name::CLOCK => match ClockSetting::from_word(word)? {
+            ClockSetting::Step => "At once",
+            ClockSetting::Slew => "Little by little",
+        },
+        name::SEQUENCER => match SequencerCheck::from_word(word)? {
+            SequencerCheck::Observed => "The latest it has seen",
+            SequencerCheck::Checked => "What Chubby says",
+        },
+        name::JOB => match JobOfA::from_word(word)? {
+            JobOfA::Same => "As the others’",
+            JobOfA::Checks => "Checks its lease before it writes",
+            JobOfA::Works => "Works as long as the pause",
+            JobOfA::Renews => "Works as long as the pause, and renews its lease",
+        },
+        name::RESTART => match Restart::from_word(word)? {
+            Restart::Prompt => "At once",
+            Restart::Delayed => "After a lease and 1 s",
+        },
+        _ => return None,
+    })
+}
+
+/// The lease that is asked for, and the one that is granted if that is another one.
+fn lease(query: &Query) -> String {
+    let (asked, granted) = (exact(query.params.lease), exact(query.setup().granted_lease()));
+    match granted == asked {
+        true => asked,
+        false => {
+            format!("{asked}, of which {} makes {granted}", service_name(query.params.service))
+        }
+    }
+}
+
+/// Why the library of a service would refuse these settings, if it would.
+pub fn why_refused(params: &Params) -> Option<String> {
+    let Params { lease, hold, .. } = params;
+    Some(match refusal(params)? {
+        BrokenRule::DeadlineAboveLease { deadline } => format!(
+            "client-go refuses deadline={deadline}: RenewDeadline must be below LeaseDuration, {lease} s."
+        ),
+        BrokenRule::DeadlineBelowRetry { deadline, retry } => format!(
+            "client-go refuses deadline={deadline}: RenewDeadline must be above 1.2 times RetryPeriod, {retry} s."
+        ),
+        BrokenRule::HoldAboveLease => format!(
+            "ShedLock refuses hold={hold}: lockAtLeastFor must not be above lockAtMostFor, {lease} s."
+        ),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::link::{KEYS, Kind};
+
+    #[test]
+    fn every_word_that_can_be_chosen_has_a_name() {
+        for key in KEYS.iter().filter(|key| key.has_control()) {
+            if let Kind::Choice(words) = key.kind {
+                let is_number = |word: &&str| word.parse::<u8>().is_ok();
+                for word in words.iter().filter(|word| !is_number(word)) {
+                    assert!(named(key.name, word).is_some(), "{}: {word}", key.name);
+                }
+            }
+        }
+    }
+}

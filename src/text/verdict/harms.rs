@@ -1,0 +1,185 @@
+//! Title and reason for each harm. A sentence that follows the causes begins with a space.
+
+use super::causes::{careless_renewal, clauses};
+use super::data_of;
+use crate::analysis::Run;
+use crate::analysis::explanation::{Evidence, FreeLock, Luck, Overwrite, Price, Report, Stranded};
+use crate::analysis::run::Turn;
+use crate::sim::{Ended, Policy, Setup, WorkloadKind};
+use crate::text::facts::property_clause;
+use crate::text::names::{capital, clients, sentence_case, service_name};
+use crate::text::phrases::{about, never_get_the_lock, number, seconds, times};
+
+/// What happened, without a full stop.
+pub fn title(run: &Run, Report { finding, evidence, .. }: &Report) -> String {
+    let (victims, workload) = (&finding.victims, run.workload());
+    let who = clients(victims);
+    match *evidence {
+        Evidence::Loss { ref gone, .. } => format!("{} is lost", data_of(gone)),
+        Evidence::Overlap { dead: Some(dead) } => {
+            format!("The lock passed on early, but {dead} had crashed")
+        }
+        Evidence::Overlap { dead: None } => format!("{who} had the lock at once"),
+        Evidence::LateWrite(_) if workload.is_scheduled() => {
+            format!("{who} sent an e-mail without the lock")
+        }
+        Evidence::LateWrite(_) if run.trace.outcome.lease_overlap.is_zero() => {
+            "Nothing is lost, by luck".into()
+        }
+        Evidence::LateWrite(_) => format!("{who} wrote late"),
+        Evidence::Duplicate { times: count, .. } => format!("The e-mail is sent {}", times(count)),
+        Evidence::Missed { blocker: Some(turn), outlasts_run: true, .. } => {
+            format!("No other job starts for {}", about(turn.span.length()))
+        }
+        Evidence::Missed { gap, .. } => format!("The job did not run for {}", seconds(gap)),
+        Evidence::Stepdown { were_healthy: false, .. } => {
+            format!("{who} gave up before the lock was lost")
+        }
+        Evidence::Stepdown { .. } => {
+            format!(
+                "{who} gave up, though {} healthy",
+                if victims.len() > 1 { "they were" } else { "it was" }
+            )
+        }
+        Evidence::Stuck(_) => match workload {
+            WorkloadKind::Cron => "The job never runs again".into(),
+            WorkloadKind::Leader => "No leader works any more".into(),
+            WorkloadKind::Update if victims.is_empty() => "Nothing is saved".into(),
+            WorkloadKind::Update => never_get_the_lock(run, victims),
+        },
+        Evidence::None => capital(property_clause(finding.harm)),
+    }
+}
+
+/// The causes, and how they led to the harm.
+pub fn reason(run: &Run, report: &Report) -> String {
+    let service = service_name(run.params.service);
+    let lease = match report.outlasts_lease {
+        true => format!(" on a lease of {}", seconds(run.setup().granted_lease())),
+        false => String::new(),
+    };
+    let how = match report.evidence {
+        Evidence::Loss { ref restored, overwrite, .. } => {
+            let how = overwrite.map(|it| loss(run, it)).unwrap_or_default();
+            match restored.as_slice() {
+                [] => how,
+                back => format!(
+                    "{how} {} was overwritten too, but came back with a later write.",
+                    data_of(back)
+                ),
+            }
+        }
+        Evidence::Overlap { .. } => " Nothing was lost this time.".into(),
+        Evidence::LateWrite(_) if run.workload().is_scheduled() => {
+            " Nobody else sent it this time.".into()
+        }
+        Evidence::LateWrite(luck) => {
+            let luck = match luck {
+                Luck::HeldBack => format!("{service} had let nobody else in"),
+                Luck::NewestData => "on the newest data".into(),
+            };
+            format!(" {} wrote late, but {luck}.", clients(&report.finding.victims))
+        }
+        Evidence::Duplicate { free_lock, .. } => {
+            free_lock.map(|it| duplicate(it, run.setup())).unwrap_or_default()
+        }
+        Evidence::Missed { blocker, outlasts_run, .. } => missed(run, blocker, outlasts_run),
+        Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
+            Some(client) => format!(" {client} lost its place in the queue."),
+            None => why.map(stranded).unwrap_or_default(),
+        },
+        Evidence::Stepdown { .. } | Evidence::None => String::new(),
+    };
+    format!("{}{lease}.{how}", sentence_case(&clauses(&report.blame, &run.params)))
+}
+
+/// What a leader achieved by giving up. Empty for any other harm.
+pub fn price(report: &Report) -> &'static str {
+    let Evidence::Stepdown { price, .. } = report.evidence else { return "" };
+    match price {
+        Price::Needless => " It could not know that the lock was still its own.",
+        Price::TooLate => " It stopped only after its lease was over, too late to be safe.",
+        Price::Safety => " Giving up is the price of safety.",
+    }
+}
+
+/// Why the lock never becomes free.
+pub fn stranded(stranded: Stranded) -> String {
+    match stranded {
+        Stranded::InPool => " The lock stays until the pool closes its connection.".into(),
+        Stranded::NoExpiry(client) => format!(" {client}’s lock never expires."),
+        Stranded::Renewed(client) => format!(" {client}’s library keeps renewing the lease."),
+    }
+}
+
+fn loss(run: &Run, overwrite: Overwrite) -> String {
+    match overwrite {
+        Overwrite::Tokens { replaced: (victim, old), replacing: (writer, new) } if old == new => {
+            format!(" {victim} and {writer} got the same token, {new}.")
+        }
+        Overwrite::Tokens { replaced: (victim, old), replacing: (writer, new) } => format!(
+            " {writer} read before {victim} saved. The storage had not seen {new} yet, so it took {old}."
+        ),
+        Overwrite::Overtime(client, length) => format!(
+            " {client} led for {} more after it woke: its library tries until its deadline.",
+            about(length)
+        ),
+        Overwrite::OldCopy { writer, replaced, renewal } => {
+            let how = match run.lease_overlap {
+                Some(_) => String::new(),
+                None if replaced == writer => format!(" {writer} saved an old copy."),
+                None => format!(" {writer} had read the file before {replaced} saved."),
+            };
+            let renewal = renewal.map(|it| format!(" {}.", careless_renewal(it)));
+            how + &majority(run).or(renewal).unwrap_or_default()
+        }
+    }
+}
+
+/// How many of several servers the first holder had, or how many are enough.
+fn majority(run: &Run) -> Option<String> {
+    let all = run.servers()?;
+    Some(match run.turns.first().filter(|turn| turn.servers < all) {
+        Some(turn) => format!(
+            " {} had only {} of {} servers.",
+            turn.client,
+            number(turn.servers),
+            number(all)
+        ),
+        None => format!(
+            " Redlock is {} Redis servers; {} are enough for the lock.",
+            number(all),
+            number(run.setup().profile().majority().into())
+        ),
+    })
+}
+
+fn duplicate(
+    FreeLock { turn, is_misjudged, was_working, second }: FreeLock,
+    setup: &Setup,
+) -> String {
+    let (id, length) = (turn.client, about(turn.span.length()));
+    let how = match turn.why {
+        Some(Ended::Shared) => return format!(" {second} got it on the same connection."),
+        Some(Ended::Released) => format!("{id} released the lock after {length}"),
+        _ if is_misjudged => format!("{id}’s lock only looked expired"),
+        Some(Ended::Expired) if was_working => format!("{id}’s lease ended before {id} was done"),
+        _ => format!("{id}’s lock ended after {length}"),
+    };
+    let tokens =
+        if setup.check.policy() == Policy::Fencing { " Both tokens were valid." } else { "" };
+    format!(" {how}, and {second} found it free.{tokens}")
+}
+
+fn missed(run: &Run, blocker: Option<Turn>, outlasts_run: bool) -> String {
+    let blocker = blocker
+        .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
+    let delay =
+        run.held_back.first().map(|it| format!(" The lock-delay added {}.", about(it.length())));
+    let count = match run.trace.outcome.missed {
+        _ if outlasts_run => "Every job that is due meanwhile is".into(),
+        1 => "One job was".into(),
+        many => format!("{} jobs were", capital(&number(many as usize))),
+    };
+    format!("{}{} {count} missed.", blocker.unwrap_or_default(), delay.unwrap_or_default())
+}

@@ -1,0 +1,332 @@
+//! The limits hold at every moment, and agree with each other and with the search.
+
+use lock_simulator::analysis::limits::{Limit, Loss, NoLimit, Report};
+use lock_simulator::analysis::search::Search;
+use lock_simulator::library::refusal;
+use lock_simulator::link::{Bounds, Params, Starts};
+use lock_simulator::sim::{
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutcomeClass, Property,
+    ServiceKind, Skip, Start, Time, WorkloadKind, World,
+};
+use proptest::prelude::any;
+
+use crate::support::{
+    A, B, Played, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
+};
+
+fn report(link: &str) -> Report {
+    Report::of(&linked(link).params)
+}
+
+/// The answers for the reader's lease.
+fn answers(link: &str) -> [String; 4] {
+    let report = report(link);
+    report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
+}
+
+/// Random locks, and rare ones whose limits were once too generous.
+fn locks() -> impl Iterator<Item = Params> {
+    let rare = [
+        "renew=work&check=on&obey=on&latency=276&jitter=21",
+        "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
+        "lease=120&renew=off&latency=2420&jitter=3931",
+    ];
+    sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
+}
+
+pub(super) fn costs_the_lock(trace: &Played) -> bool {
+    // The limits are about one turn with the lock, up to the end of its work.
+    let is_done = |it: &&Event| {
+        it.client() == Some(A)
+            && (matches!(it.kind, EventKind::Lingers { .. }) || it.attempt > Some(Attempt::FIRST))
+    };
+    trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
+        EventKind::Ended { client, why } => client == A && why != Ended::Released,
+        // A candidate that freezes after its read has no lock to lose.
+        EventKind::Refused { .. } | EventKind::Skipped { why: Skip::Refused, .. }
+            if trace.params.profile().is_timed_by_waiters() =>
+        {
+            false
+        }
+        // From then on, a waiter with the right timing takes over.
+        EventKind::PromiseOver => {
+            event.client() == Some(A) && trace.params.profile().is_timed_by_waiters()
+        }
+        EventKind::GaveUp { .. }
+        | EventKind::LearnedLoss { .. }
+        | EventKind::Refused { .. }
+        | EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+            event.client() == Some(A)
+        }
+        _ => false,
+    })
+}
+
+/// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
+fn with_fault(params: &Params, fault: Fault, runs: usize) -> impl Iterator<Item = (Time, Played)> {
+    let lock = Params { clients: 2, ..params.as_custom() };
+    let message = lock.latency + lock.jitter;
+    let term = if lock.workload == WorkloadKind::Leader {
+        lock.profile().finite_lease()
+    } else {
+        Duration::ZERO
+    };
+    let busy = params.setup().clients[A].work + term + message * 6;
+    sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
+        move |(seed, offset, into)| {
+            let at = Time::from_micros(into + 1) + millis(offset);
+            let starts =
+                Starts::default().with(A, millis(offset)).with(B, millis(offset + 1) + lock.jitter);
+            let faults = [fault.starting(Start::At(at))].into();
+            (at, run(Params { seed, starts, faults, ..lock }))
+        },
+    )
+}
+
+/// The length of a fault that tests a limit, if the limit promises anything.
+pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
+    match limit.length {
+        Ok(length) => Some(length),
+        Err(NoLimit::Unbounded) => Some(seconds(100)),
+        Err(NoLimit::Impossible | NoLimit::Unknown) => None,
+    }
+}
+
+fn assert_survives_freeze(params: &Params, length: Duration, runs: usize) {
+    for (_, trace) in with_fault(params, Fault::pause(A, length), runs) {
+        assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
+    }
+}
+
+fn assert_survives_outage(params: &Params, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(params, Fault::outage(length), runs) {
+        let own = |is: fn(EventKind) -> bool| {
+            trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
+        };
+        let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
+            .is_some_and(|got| trace.events[got].at < at);
+        trace.trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
+        assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.params));
+    }
+}
+
+fn assert_takes_over(params: &Params, longest: Duration, runs: usize) {
+    for (at, trace) in with_fault(params, Fault::crash(A), runs) {
+        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.params));
+    }
+}
+
+#[test]
+fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
+    for (link, lease) in [
+        ("", 9),
+        ("service=redis&pause=12&work=40&lease=60", 53),
+        ("work=40&pause=12&lease=10", 19),
+    ] {
+        assert_eq!(report(link).lease.length, Ok(seconds(lease)), "{link}");
+    }
+}
+
+#[test]
+fn a_freeze_can_begin_just_before_a_renewal() {
+    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "6.5 s", "10.6 s", "Yes"]);
+    assert_eq!(answers("service=redis&work=40&lease=30&renew=on")[0], "20 s");
+}
+
+#[test]
+fn only_a_check_that_rules_a_loss_out_gets_a_no() {
+    for link in [
+        "storage=fencing&work=40&pause=12&lease=10",
+        "scenario=crash",
+        "service=redis&token=incr&storage=fencing&mark=on",
+    ] {
+        assert_eq!(answers(link)[3], "Yes", "{link}");
+    }
+    assert_eq!(answers("service=redlock&storage=value")[3], "No");
+}
+
+#[test]
+fn where_no_lease_fits_renewal_is_offered() {
+    let report = report("service=redis&scenario=overrun&lease=60&pause=48h&storage=conditional");
+    assert_eq!(report.lease.length, Err(NoLimit::Impossible));
+    assert!(report.summary().1.contains("No lease of up to 48\u{a0}h fits. If you renew it"));
+}
+
+#[test]
+fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
+    for params in locks() {
+        let report = Report::of(&params);
+        let own = report.own.freeze.length.map(|longest| (params, longest));
+        let advised = report.advice.map(|it| ((it.applied(params)).settled(), report.freeze));
+        for (params, length) in own
+            .into_iter()
+            .chain(advised)
+            .flat_map(|(params, length)| [(params, length), (params, length * 9 / 10)])
+        {
+            assert_survives_freeze(&params, length, 25);
+        }
+    }
+}
+
+#[test]
+fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
+    let mut tried = 0;
+    for params in search_bases().take(150) {
+        let Ok(length) = Report::of(&params).own.freeze.length else { continue };
+        let gap = millis(1) + params.jitter;
+        for second in [B, A] {
+            let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
+            let lock = Params { clients: 2, starts, faults: FaultList::default(), ..params };
+            let mut world = World::new(run(lock).params.setup());
+            while let Some(at) = world.next_at() {
+                let freeze = Fault::pause(A, length).starting(Start::At(at));
+                let mut trace = run(Params { faults: [freeze].into(), ..lock });
+                // A waiter that is turned away has no lock to lose.
+                let is_refusal =
+                    |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
+                trace.trace.events.retain(|event| second == B || !is_refusal(event.kind));
+                assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
+                tried += 1;
+                while world.next_at() == Some(at) && world.step(&mut ()) {}
+            }
+        }
+    }
+    assert!(tried > 3_000, "only {tried} starts were tried");
+}
+
+#[test]
+fn no_wait_after_a_crash_is_longer_than_its_limit() {
+    for params in locks() {
+        let limits = Report::of(&params).own;
+        let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
+        assert_takes_over(&params, longest, 25);
+    }
+}
+
+#[test]
+fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
+    for params in sample(any_setups()).take(600) {
+        let (report, link) = (Report::of(&params), link(&params));
+        let is_met = report.is_met_by(&report.own);
+        let fits = |limits| report.is_met_by(limits);
+        assert!(report.fitting.as_ref().is_none_or(fits), "{link}");
+        let Report { freeze, own, lease, advice, .. } = report;
+        let advised = advice.map(|it| it.applied(params));
+        assert_eq!(advised.as_ref().and_then(refusal), None, "{link}");
+        if !params.profile().has_lease() {
+            assert!(lease.length.is_err(), "{link}");
+        } else if is_met && refusal(&params).is_none() {
+            // Only the minimum hold can make the lease longer than one that fits.
+            let enough = own.lease.max(advised.map_or(Duration::ZERO, |it| it.hold));
+            assert!(lease.length.is_ok_and(|it| it <= enough.round_up(seconds(1))), "{link}");
+        } else if let Some(advice) = advice.filter(|_| !is_met) {
+            assert!(advice.lease > own.lease || advice.deadline.is_some(), "{link}");
+        }
+        assert!(
+            own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),
+            "{link}"
+        );
+        assert!(
+            // A second e-mail needs no lost lock: a late timer is enough.
+            !(own.survives(freeze)
+                && params.workload != WorkloadKind::Cron
+                && matches!(own.loss, Loss::ByOwnFreeze(_) | Loss::WithoutFault(_))),
+            "{link}"
+        );
+        let witness = own.freeze.witness;
+        if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
+            assert!(!costs_the_lock(&run(witness)), "{link}");
+            let faults = [fault.with_amount(length + millis(1))].into();
+            let has_margin = !params.jitter.is_zero();
+            assert!(has_margin || costs_the_lock(&run(Params { faults, ..witness })), "{link}");
+        }
+    }
+}
+
+#[test]
+fn the_search_finds_no_loss_that_the_limits_rule_out() {
+    for params in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
+        let bounds = Bounds::usual(Property::worst(params.workload));
+        assert_eq!(Search::new(&params, bounds).finish().query(), None);
+    }
+}
+
+#[test]
+fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
+    let once_wrong = [
+        "lease=9&clients=5",
+        "work=2&pause=20&lease=23&clients=4",
+        "service=redis&scenario=overrun&pause=2&work=6",
+    ];
+    let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(150);
+    for params in once_wrong.map(|link| linked(link).params).into_iter().chain(random) {
+        let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
+        if let Some(found) = Search::new(&params, bounds).finish().counterexample {
+            let length = found.faults.iter().next().map(|fault| fault.length());
+            assert!(
+                !Report::of(&params).own.survives(length.unwrap_or_default()),
+                "{}",
+                link(&run(found).params)
+            );
+        }
+    }
+}
+
+#[test]
+fn a_freeze_that_loses_data_only_with_bad_timing_is_said_to_lose_data() {
+    for link in ["pause=4.6", "pause=4.9&starts=0.45,0.7", "service=redis&retry=10000&pause=5"] {
+        assert!(matches!(report(link).own.loss, Loss::ByOwnFreeze(_)), "{link}");
+    }
+}
+
+#[test]
+fn the_shortest_lease_is_not_longer_than_a_lease_of_the_reader_that_fits() {
+    assert_eq!(report("service=redis&lease=8.7").lease.length, Ok(millis(8_700)));
+}
+
+#[test]
+fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
+    let partition = report("storage=fencing&work=20&scenario=partition&pause=3");
+    assert!(partition.is_worse_for_run && !report("").is_worse_for_run);
+    assert_eq!(partition.summary().0, "If nothing fails, you keep the lock.");
+}
+
+#[test]
+fn no_outage_within_its_limit_costs_a_holder_the_lock() {
+    for params in locks() {
+        if let Some(length) = tried_length(Report::of(&params).own.outage) {
+            assert_survives_outage(&params, length, 25);
+        }
+    }
+}
+
+#[test]
+fn a_leader_survives_a_longer_outage_at_the_price_of_a_slower_takeover() {
+    assert_eq!(answers("workload=leader&lease=15&deadline=10")[1..3], ["9.5 s", "15.6 s"]);
+    assert_eq!(answers("workload=leader&lease=30&deadline=20")[1..3], ["19.5 s", "30.6 s"]);
+}
+
+#[test]
+fn a_lock_without_expiry_survives_any_freeze_and_no_crash() {
+    assert_eq!(answers("service=redis&lease=none")[..3], ["any", "any", "endless"]);
+}
+
+#[test]
+fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
+    for service in ServiceKind::WORDS {
+        for workload in ["update", "cron"] {
+            let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
+            let params = linked(&lock).params;
+            let limits = Report::of(&params).own;
+            assert_survives_freeze(&params, tried_length(limits.freeze).expect(&lock), 1_000);
+            assert_survives_outage(&params, tried_length(limits.outage).expect(&lock), 1_000);
+            assert_takes_over(&params, limits.takeover.length.expect(&lock), 1_000);
+        }
+    }
+}
+
+#[test]
+fn an_outage_that_loses_data_in_the_readers_run_is_said_to_lose_data() {
+    let title = report("scenario=outage&work=60&pause=30&clients=3&again=on").summary().0;
+    assert_eq!(title, "An outage of 30\u{a0}s can lose your data.");
+}

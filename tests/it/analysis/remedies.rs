@@ -1,0 +1,47 @@
+//! The button below a verdict does what it says, and makes nothing else worse.
+
+use lock_simulator::analysis::next_step::NextStep;
+use lock_simulator::analysis::{Run, next_step};
+use lock_simulator::link::Params;
+
+use crate::support::{linked, run, seconds};
+
+fn remedy(link: &str) -> Option<Params> {
+    match next_step(&Run::of(linked(link).params)) {
+        NextStep::Remedy(_, _, params) => Some(params),
+        NextStep::Begin(..) | NextStep::Grow => None,
+    }
+}
+
+#[test]
+fn a_minimum_hold_comes_with_a_lease_that_lasts_as_long() {
+    let held = remedy("service=redis&workload=cron&scenario=late&pause=3").expect("a remedy");
+    assert_eq!(held.hold, seconds(10));
+    assert_eq!(run(Params { pause: seconds(9), ..held }).outcome.duplicates, 0);
+}
+
+#[test]
+fn a_longer_period_is_no_remedy_if_the_gap_grows() {
+    let link = "workload=cron&scenario=custom&work=100&faults=hang:A:work~0.25,crash:A:155.29";
+    assert!(remedy(link).is_none_or(|it| it.every == seconds(60)));
+}
+
+#[test]
+fn the_lease_for_a_killed_job_ends_before_the_next_job_is_due() {
+    let link = "service=redis&workload=cron&scenario=crash&lease=24h&work=400&every=10m";
+    assert_eq!(run(remedy(link).expect("a remedy")).outcome.missed, 1);
+}
+
+#[test]
+fn a_minimum_hold_stays_below_the_period() {
+    for late in [55, 70] {
+        let link = format!("service=redis&workload=cron&scenario=late&pause={late}");
+        assert!(remedy(&link).is_some_and(|it| it.hold < it.every), "{link}");
+    }
+}
+
+#[test]
+fn an_early_unlock_that_gets_every_write_refused_is_mended() {
+    let link = "service=chubby&scenario=normal&storage=fencing&sequencer=checked&unlock=early";
+    assert_eq!(run(remedy(link).expect("a remedy")).outcome.accepted, 2);
+}

@@ -1,0 +1,5 @@
+//! The picture of a run, its files, and its snippets for other pages.
+
+mod embedding;
+mod exports;
+mod layout;
