@@ -100,7 +100,7 @@ export interface Keys {
   controls?: string | number;
   /** A question that stops the run until it is answered: what is stored, or who has the lock. */
   quiz?: string | number;
-  /** Which answer below the run is shown: the search, the map, or the limits of the lease. */
+  /** Which answer below the run is shown: the search, or the limits of the lease. */
   ask?: string | number;
   /** Whether the run fills the screen, for a lecture. */
   present?: boolean | "on" | "off";

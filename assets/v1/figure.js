@@ -59,7 +59,7 @@ async function load() {
 }
 const run = () => (loading ??= load());
 
-/** Passes a command to `src/app/commands.rs`. */
+/** Passes a command to `src/app/figure/commands.rs`. */
 async function command(name, argument = "") {
   await run();
   dispatchEvent(new CustomEvent("lock-simulator:command", { detail: `${name} ${argument}` }));

@@ -109,7 +109,7 @@ pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
     Diagnosis { class, findings }
 }
 
-/// Runs a setup without some causes. Every harm asks about each single suspect, so those runs are
+/// Runs a link without some causes. Every harm asks about each single suspect, so those runs are
 /// made once.
 struct Reruns<'a> {
     params: &'a Params,

@@ -32,9 +32,7 @@ pub mod table;
 
 pub use diagnosis::diagnose;
 pub use explanation::explain;
-pub use folds::{Folds, Repeat};
 pub use losses::losses;
 pub use moment::moments;
 pub use next_step::next_step;
-pub use remedies::{Goal, Means};
 pub use run::Run;

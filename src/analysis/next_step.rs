@@ -5,7 +5,7 @@ use super::run::Run;
 use crate::link::{Params, Scenario, presets};
 use crate::sim::{ClientId, Duration, OutcomeClass, Policy, ServiceKind};
 
-pub use super::remedies::{Goal, Means};
+pub use super::remedies::{Benefit, Means};
 
 /// What to show after a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -13,7 +13,7 @@ pub enum NextStep {
     /// Another run, from its beginning.
     Begin(Variation, Params),
     /// The same run with a remedy, from the decisive turn on. A run has shown that it helps.
-    Remedy(Goal, Means, Params),
+    Remedy(Benefit, Means, Params),
     /// The same run, with a pause that grows until data is lost.
     Grow,
 }
@@ -56,11 +56,11 @@ const SHORT: Duration = Duration::from_secs(3);
 /// The next step after a run. Each remedy is run before it is offered.
 pub fn next_step(run: &Run) -> NextStep {
     if let Some(remedy) = remedies::of_client(run) {
-        NextStep::Remedy(remedy.goal, remedy.means, remedy.params)
+        NextStep::Remedy(remedy.benefit, remedy.means, remedy.params)
     } else if !run.losers().is_empty() {
         let freezes = NextStep::Begin(Variation::Freezes, usual(&run.params));
         remedies::of_storage(run)
-            .map_or(freezes, |it| NextStep::Remedy(it.goal, it.means, it.params))
+            .map_or(freezes, |it| NextStep::Remedy(it.benefit, it.means, it.params))
     } else if run.repeats() {
         let next = presets::following(&run.params);
         next.map_or_else(NextStep::first_run, |it| NextStep::Begin(Variation::NextScenario, it))

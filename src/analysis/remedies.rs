@@ -10,7 +10,7 @@ const ROUND: Duration = Duration::from_secs(5);
 
 /// What a remedy achieves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Goal {
+pub enum Benefit {
     /// The lock is not released before the commit.
     CommitFirst,
     /// No two clients have the lock at once.
@@ -81,7 +81,7 @@ pub enum Means {
 
 /// A change that helps, and the run with it.
 pub struct Remedy {
-    pub goal: Goal,
+    pub benefit: Benefit,
     pub means: Means,
     pub params: Params,
 }
@@ -89,31 +89,32 @@ pub struct Remedy {
 /// A change, and the run with it.
 type Candidate = (Means, Params);
 
-/// Of the changes to the clients and the service, the first that ends all harm, or else the first that makes it smaller.
+/// The first change to the clients or the service that ends all harm, or else the first that makes it
+/// smaller.
 pub fn of_client(run: &Run) -> Option<Remedy> {
     let (params, before) = (run.params, &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
-    let (goal, candidates) = match before.class() {
+    let (benefit, candidates) = match before.class() {
         OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
-            if params.unlock == Unlock::Early { Goal::CommitFirst } else { Goal::OneHolder },
+            if params.unlock == Unlock::Early { Benefit::CommitFirst } else { Benefit::OneHolder },
             vec![commit_first(params)],
         ),
-        OutcomeClass::Duplicated => (Goal::SendOnce, against_duplicates(run)),
-        OutcomeClass::Stuck => (Goal::GetGoing, against_standstill(run)),
+        OutcomeClass::Duplicated => (Benefit::SendOnce, against_duplicates(run)),
+        OutcomeClass::Stuck => (Benefit::GetGoing, against_standstill(run)),
         OutcomeClass::Interrupted if before.missed > 0 => {
-            (Goal::MissFewerJobs, against_standstill(run))
+            (Benefit::MissFewerJobs, against_standstill(run))
         }
         OutcomeClass::Interrupted => (
-            if has_outage { Goal::RideOutOutage } else { Goal::KeepLeading },
+            if has_outage { Benefit::RideOutOutage } else { Benefit::KeepLeading },
             against_stepdowns(run),
         ),
-        OutcomeClass::Safe if run.has_keepalive_timeout() => (Goal::WaitLess, Vec::new()),
+        OutcomeClass::Safe if run.has_keepalive_timeout() => (Benefit::WaitLess, Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
     let tried = of_service(params)
         .into_iter()
         .chain(candidates)
-        .filter(|(_, it)| *it != params && (*it).checked().is_some())
+        .filter(|(_, it)| *it != params && it.checked().is_some())
         .filter(|(_, it)| refusal(it).is_none() || refusal(&params).is_some())
         .map(|(means, it)| (means, it.settled(), Outcome::of(it.setup())));
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
@@ -122,7 +123,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
         is_better(after, before) && (before.is_stuck() || gap(it, after) <= gap(&params, before))
     });
     let (means, params, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
-    Some(Remedy { goal, means, params })
+    Some(Remedy { benefit, means, params })
 }
 
 /// The first check that saves all the lost data. If none does, the first with which a client is
@@ -152,12 +153,12 @@ pub fn of_storage(run: &Run) -> Option<Remedy> {
     // If tokens are on, and data is lost all the same, this is about the gap, not about one client.
     let closing = safe.iter().find(|(_, run)| was_fenced && run.params.fence_reads);
     let only_loser = losers.first().copied().filter(|_| losers.len() == 1);
-    let (goal, (means, run)) = (closing.map(|it| (Goal::CloseGap, it)))
+    let (benefit, (means, run)) = (closing.map(|it| (Benefit::CloseGap, it)))
         .or_else(|| {
-            safe.iter().find(|(_, run)| keeps(run)).map(|it| (Goal::SaveData(only_loser), it))
+            safe.iter().find(|(_, run)| keeps(run)).map(|it| (Benefit::SaveData(only_loser), it))
         })
-        .or_else(|| safe.first().map(|it| (Goal::NoSilentLoss, it)))?;
-    Some(Remedy { goal, means: *means, params: run.params })
+        .or_else(|| safe.first().map(|it| (Benefit::NoSilentLoss, it)))?;
+    Some(Remedy { benefit, means: *means, params: run.params })
 }
 
 /// No lock brings back the job of a client that has died, so one missed job may be left.

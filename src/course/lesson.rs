@@ -14,7 +14,7 @@ const fn stop(link: &'static str, point: &'static str) -> Stop {
     Stop { link, point }
 }
 
-/// The stops, in order. A test checks that [`next`](super::next()) leads from each to the following.
+/// The stops, in order. A test checks that [`next_step`](crate::analysis::next_step()) leads from each to the following.
 pub const STOPS: [Stop; 9] = [
     stop("", "Any client can freeze, for example in a long garbage collection."),
     stop("storage=fencing", "The storage can refuse a client whose turn is over."),

@@ -36,7 +36,7 @@ pub struct Exercise {
 /// What counts as solved.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Goal {
-    /// Cause the property with faults within the bounds, or rightly say that this is impossible.
+    /// Cause the harm with faults within the bounds, or rightly say that this is impossible.
     Break(Bounds),
     /// Choose settings for which a search within the bounds finds nothing.
     Defend(Bounds),
@@ -94,7 +94,7 @@ impl Exercise {
             return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
         }
         let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
-        let all = params.faults;
+        let all = params.setup().faults;
         if let Some(fault) = all.iter().find(|it| !kinds.contains(it.kind)) {
             let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
             let (fault, allowed) = (faults::print_fault(fault), list(&allowed));

@@ -58,9 +58,10 @@ impl Kinds {
         Kinds(self.0 & others.0)
     }
 
-    /// Those that can happen in the runs of a setup, and can matter there.
+    /// Those that can happen in the runs of a link, and can matter there.
     pub fn possible(params: &Params) -> Kinds {
-        Kinds::those(|kind| !params.setup().tried_targets(kind).is_empty())
+        let setup = params.setup();
+        Kinds::those(|kind| !setup.tried_targets(kind).is_empty())
     }
 
     /// Reads words with a separator between them, or the word for none.
@@ -89,7 +90,7 @@ impl Kinds {
 }
 
 /// What a search looks for, and in which runs. It adds at most [`Bounds::max_faults`] faults of some
-/// kinds to those of the setup.
+/// kinds to those of the link.
 ///
 /// - A fault can begin before any step of the run. Some faults of a client can also begin between
 ///   its decision to write and its write.
@@ -99,7 +100,7 @@ impl Kinds {
 ///   but can be lost.
 /// - A server's clock is set forward by `Scope::jumps`, and a client's clock back by as much. A
 ///   server is down for `Scope::downs`. An old server lives on until the run ends.
-/// - Random values come from the seed of the setup.
+/// - Random values come from the seed of the link.
 /// - Of two faults of one kind at one place the second does not begin before the first is over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Bounds {

@@ -3,8 +3,8 @@
 use super::notice::Notice;
 use super::params::Params;
 use super::reader::Reader;
+use super::schema::value::Value;
 use super::schema::{KEYS, Key};
-use super::value::Value;
 use super::{Query, View};
 
 impl Query {

@@ -7,9 +7,9 @@
 //!
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
+use super::lengths::{parse_seconds, print_seconds};
 use super::params::Params;
 use super::ranges;
-use super::value::{parse_seconds, print_seconds};
 use crate::sim::{
     Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Start, Target,
     TargetKind, Time,

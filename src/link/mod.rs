@@ -7,9 +7,9 @@ mod against;
 mod bounds;
 mod choices;
 mod comparison;
-mod controls;
 pub mod faults;
 mod inquiry;
+mod lengths;
 mod library;
 mod notice;
 mod params;
@@ -21,7 +21,6 @@ mod scenario;
 pub mod schema;
 mod starts;
 mod validity;
-mod value;
 
 pub use against::{Against, other_check, other_service, swapped};
 pub use bounds::{Bounds, Kinds};
@@ -30,16 +29,17 @@ pub use choices::{
     Shutdown, TokenSource,
 };
 pub use comparison::Chain;
-pub use controls::{Controls, PARTS, names as control_names};
 pub use inquiry::{Ask, Details, Inquiry};
+pub use lengths::parse_seconds;
 pub use library::LibraryId;
 pub use notice::Notice;
 pub use params::Params;
 pub use quiz::{Quiz, Subject};
+pub use schema::controls::{Controls, PARTS, names as control_names};
+pub use schema::value::{Kind, Value};
 pub use schema::{KEYS, Key};
 pub use starts::Starts;
 pub use validity::{Conflict, Problem, policies};
-pub use value::{Kind, Value, parse_seconds};
 
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Policy, Setup};
@@ -157,7 +157,7 @@ impl Query {
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
             match KEYS.iter().find(|key| key.name == name) {
                 None if name.is_empty() && value.is_empty() => {}
-                None if name == schema::FENCING => match value::parse_switch(&value) {
+                None if name == schema::FENCING => match schema::value::parse_switch(&value) {
                     Some(on) => fencing = Some(on),
                     None => {
                         let allowed = "on or off".into();

@@ -273,6 +273,21 @@ impl Params {
         matches!(self.job_of_a(), JobOfA::Works | JobOfA::Renews)
     }
 
+    /// How long A works, whichever key says so.
+    pub fn work_of_a(&self) -> Duration {
+        if self.is_pause_work() { self.pause } else { self.work }
+    }
+
+    /// The same with another length of A's work, in the key that the scenario uses for it.
+    #[must_use]
+    pub fn with_work_of_a(self, length: Duration) -> Params {
+        if self.is_pause_work() {
+            Params { pause: length, ..self }
+        } else {
+            Params { work: length, ..self }
+        }
+    }
+
     /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its
     /// lock, and there the replica is far enough behind not to know of it.
     fn replica_lag(&self) -> Duration {

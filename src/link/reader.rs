@@ -1,11 +1,11 @@
 //! Reads a link key by key and collects its mistakes.
 
 use super::choices::Scenario;
-use super::controls::Controls;
 use super::notice::Notice;
+use super::schema::controls::Controls;
+use super::schema::value::{Kind, Value};
 use super::schema::{KEYS, Key};
 use super::validity::{Conflict, Problem};
-use super::value::{Kind, Value};
 use super::{Query, faults};
 
 /// A question that older links ask.

@@ -43,17 +43,20 @@ impl Params {
         }
     }
 
+    /// How long a server has to stay away for all keys that it has forgotten to be over.
+    pub(crate) fn after_a_lease(&self) -> Duration {
+        (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
+    }
+
     /// How long a server without its memory stays away at the least.
     fn least_absence(&self) -> Duration {
         match self.restart {
             Restart::Prompt => Duration::ZERO,
-            Restart::Delayed => {
-                (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
-            }
+            Restart::Delayed => self.after_a_lease(),
         }
     }
 
-    /// The run that these parameters stand for, once they are [settled](Params::settled).
+    /// The run that these parameters stand for. It [settles](Params::settled) them first.
     pub fn setup(&self) -> Setup {
         let params = self.settled();
         let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =

@@ -1,5 +1,8 @@
 //! Every key of a query: its name, its values, and what it means.
 
+pub(super) mod controls;
+pub(super) mod value;
+
 use std::ops::RangeInclusive;
 
 use super::choices::{
@@ -8,12 +11,12 @@ use super::choices::{
 };
 use super::library::LibraryId;
 use super::params::Params;
-use super::value::{Kind, Value};
 use super::{Query, ThemeChoice, library, ranges};
 use crate::sim::{
     Duration, Failover, FaultKind, LeaseClock, Policy, Ppm, ReleaseMode, RenewMode, ServiceKind,
     Unlock, WorkloadKind,
 };
+use value::{Kind, Value};
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
 pub(crate) const FENCING: &str = "fencing";

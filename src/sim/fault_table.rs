@@ -266,6 +266,16 @@ impl Fault {
             && self.target.server().is_none_or(|id| id.number() <= profile.servers)
     }
 
+    /// Whether it still goes on after a while, if a search has not ended it. A lost message leaves
+    /// nothing behind.
+    pub(crate) fn outlasts(&self, elapsed: Duration) -> bool {
+        match self.extent {
+            Extent::Forever => !matches!(self.target, Target::Message(..)),
+            Extent::For(length) => !self.has_variable_length() && length > elapsed,
+            Extent::Instant | Extent::By(_) => false,
+        }
+    }
+
     /// Whether a search lets it end at any step, and not after a length that is set in advance.
     pub fn has_variable_length(&self) -> bool {
         self.extent.length().is_some() && self.kind.rules().trials != [Trial::Downtimes]

@@ -1,15 +1,16 @@
 //! Publishes the record of runs on real servers: a page, and a paragraph below the table.
 
+mod clients;
+
 use askama::Template;
 
-use super::clients;
-use super::clients::ClientRuns;
 use crate::analysis::table::{best_check, rows};
 use crate::conformance::clients::Case;
 use crate::conformance::{CellResult, LengthResult, Results, Tally};
 use crate::link::{Params, Query, Scenario};
 use crate::sim::{Policy, ServiceKind, WorkloadKind};
 use crate::text::{list, policy_name, program_name, scenario_name, service_name};
+use clients::ClientRuns;
 
 #[derive(Template)]
 #[template(path = "conformance.html")]

@@ -3,7 +3,7 @@
 //! page. `cargo xtask codegen` writes them.
 
 mod article;
-mod clients;
+
 mod conformance;
 mod contract;
 mod documents;

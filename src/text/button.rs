@@ -2,8 +2,7 @@
 
 use super::names::{policy_name, workload_name};
 use super::phrases::{happens, number, seconds};
-use crate::analysis::next_step::{NextStep, Variation};
-use crate::analysis::{Goal, Means};
+use crate::analysis::next_step::{Benefit, Means, NextStep, Variation};
 use crate::link::Params;
 use crate::sim::Policy;
 
@@ -20,7 +19,9 @@ pub struct Button {
 pub fn button(step: &NextStep) -> Button {
     match step {
         NextStep::Begin(it, params) => variation(*it, params),
-        NextStep::Remedy(it, how, params) => Button { says: goal(*it), how: means(*how, params) },
+        NextStep::Remedy(it, how, params) => {
+            Button { says: benefit(*it), how: means(*how, params) }
+        }
         NextStep::Grow => Button { says: "How long may A freeze?".into(), how: String::new() },
     }
 }
@@ -53,20 +54,20 @@ fn variation(variation: Variation, params: &Params) -> Button {
     }
 }
 
-fn goal(goal: Goal) -> String {
-    match goal {
-        Goal::CommitFirst => "Commit first",
-        Goal::OneHolder => "Let only one in",
-        Goal::SendOnce => "Send it once",
-        Goal::GetGoing => "Get the work going",
-        Goal::MissFewerJobs => "Miss fewer jobs",
-        Goal::RideOutOutage => "Ride out this outage",
-        Goal::KeepLeading => "Keep leading",
-        Goal::WaitLess => "Wait less",
-        Goal::CloseGap => "Close this gap",
-        Goal::SaveData(Some(client)) => return format!("Save {client}’s data"),
-        Goal::SaveData(None) => "Save their data",
-        Goal::NoSilentLoss => "Lose no data silently",
+fn benefit(benefit: Benefit) -> String {
+    match benefit {
+        Benefit::CommitFirst => "Commit first",
+        Benefit::OneHolder => "Let only one in",
+        Benefit::SendOnce => "Send it once",
+        Benefit::GetGoing => "Get the work going",
+        Benefit::MissFewerJobs => "Miss fewer jobs",
+        Benefit::RideOutOutage => "Ride out this outage",
+        Benefit::KeepLeading => "Keep leading",
+        Benefit::WaitLess => "Wait less",
+        Benefit::CloseGap => "Close this gap",
+        Benefit::SaveData(Some(client)) => return format!("Save {client}’s data"),
+        Benefit::SaveData(None) => "Save their data",
+        Benefit::NoSilentLoss => "Lose no data silently",
     }
     .into()
 }

@@ -189,9 +189,14 @@ pub fn exact(length: Duration) -> String {
     }
     let (minutes, rest) =
         (length.as_millis() / 60_000, Duration::from_millis(length.as_millis() % 60_000));
-    let parts =
-        [format!("{} h", minutes / 60), format!("{} min", minutes % 60), format!("{rest} s")];
-    parts.into_iter().filter(|part| !part.starts_with("0 ")).collect::<Vec<_>>().join(" ")
+    let whole =
+        [(minutes / 60, "h"), (minutes % 60, "min")].into_iter().filter(|(count, _)| *count > 0);
+    let seconds = (!rest.is_zero()).then(|| format!("{rest} s"));
+    whole
+        .map(|(count, unit)| format!("{count} {unit}"))
+        .chain(seconds)
+        .collect::<Vec<_>>()
+        .join(" ")
 }
 
 /// A length in which each number stays with its unit. A line can still break between two units.

@@ -27,7 +27,7 @@ pub struct SearchSummary {
 }
 
 impl SearchSummary {
-    /// What came of a search in the runs of a setup.
+    /// What came of a search in the runs of a link.
     pub fn new(params: &Params, bounds: &Bounds, findings: &Findings) -> SearchSummary {
         let scope = Scope::new(params, *bounds);
         let base = scope.base();

@@ -209,7 +209,9 @@ fn only_the_model_the_link_and_the_text_match_on_a_workload_or_a_fault() {
             code.split_once("=>").map(|(arm, _)| arm.split(" if ").next().unwrap_or_default());
         let test = code.split_once("matches!(").map(|(_, test)| test);
         let continued = code.trim_start().strip_prefix("| ");
-        [arm, test, continued].into_iter().flatten().any(names_kind)
+        let compared = ["== ", "!= "]
+            .map(|sign| code.split_once(sign).and_then(|(_, it)| it.split(' ').next()));
+        [arm, test, continued].into_iter().chain(compared).flatten().any(names_kind)
     };
     for (part, _) in PARTS.iter().filter(|(part, _)| !may.contains(part)) {
         assert_no_line(part, "ask the model instead", is_pattern);

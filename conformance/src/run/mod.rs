@@ -1,4 +1,4 @@
-//! One run of a setup with real servers and real processes.
+//! One run of a link with real servers and real processes.
 //!
 //! It follows the same list of faults as the model, and its result is a trace like the model's.
 
@@ -64,14 +64,14 @@ const STILL: Duration = Duration::from_millis(50);
 /// How often a run is tried before the machine counts as too busy.
 const TRIES: u32 = 5;
 
-/// Runs a setup on real servers, under a name that no other run on these servers uses.
+/// Runs a link on real servers, under a name that no other run on these servers uses.
 ///
 /// If the machine stood still during a run, the run is repeated, on the servers that `servers`
 /// returns then. Only the clock decides that, and not the result of the run.
 ///
 /// # Errors
 ///
-/// If something fails that is not a fault of the setup, such as a client that does not get ready,
+/// If something fails that is not a fault of the link, such as a client that does not get ready,
 /// or if the machine is too busy.
 pub async fn run(
     sandbox: &Sandbox,

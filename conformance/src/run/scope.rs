@@ -3,7 +3,7 @@
 use lock_simulator::link::{ClockSetting, Params, Renewal, TokenSource};
 use lock_simulator::sim::{self, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
 
-/// A setting that no real run can have, if the setup has one.
+/// A setting that no real run can have, if the link has one.
 pub fn left_out(params: Params) -> Option<&'static str> {
     let skips = crate::compare::model(params)
         .events

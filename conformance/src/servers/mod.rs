@@ -44,7 +44,7 @@ pub struct Entry {
     pub client: ClientId,
 }
 
-/// The servers that a setup needs.
+/// The servers that a link needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Needs {
     service: ServiceKind,
@@ -61,14 +61,14 @@ pub struct Needs {
 }
 
 impl Needs {
-    /// What this setup needs.
+    /// What this link needs.
     pub fn of(params: &Params) -> Needs {
         let faults = params.setup().faults;
         let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
         let clock = any(|fault| fault.kind == FaultKind::Jump && fault.target.server().is_some());
-        let restarts = any(|fault| matches!(fault.kind, FaultKind::Restart));
-        let has_outage = any(|fault| matches!(fault.kind, FaultKind::Outage));
+        let restarts = any(|fault| fault.kind == FaultKind::Restart);
+        let has_outage = any(|fault| fault.kind == FaultKind::Outage);
         let servers = match params.service {
             ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over || has_outage => 3,
             ServiceKind::Redis if fails_over => 2,

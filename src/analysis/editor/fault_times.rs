@@ -18,7 +18,7 @@ pub struct FaultTimes {
 }
 
 impl FaultTimes {
-    /// Runs a setup and notes when each of its faults begins.
+    /// Runs a link and notes when each of its faults begins.
     pub fn of(params: Params) -> FaultTimes {
         let faults = params.setup().faults;
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
@@ -77,11 +77,11 @@ impl FaultTimes {
 
 /// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
 /// effect.
-fn all_possible(given: &Params) -> Vec<Fault> {
-    let (second, params) = (Duration::from_secs(1), given);
+fn all_possible(params: &Params) -> Vec<Fault> {
+    let (second, setup) = (Duration::from_secs(1), params.setup());
     let mut faults = Vec::new();
     for &kind in FaultKind::ALL {
-        for target in given.setup().targets(kind) {
+        for target in setup.targets(kind) {
             faults.extend(kind.rules().extents.iter().map(|&extent| {
                 let amount = match extent {
                     Extent::By(_) => params.profile().finite_lease() + second,

@@ -1,4 +1,6 @@
-//! Changes the faults of a run. Each change takes the settings of one run and returns those of another.
+//! Changes the faults of a run.
+//!
+//! Each change takes the settings of one run and returns those of another.
 
 mod fault_times;
 mod sentence;

@@ -3,7 +3,7 @@
 use crate::analysis::diagnosis::{Cause, without};
 use crate::analysis::run::{DelayedMessage, Run, Turn};
 use crate::link::{Key, schema};
-use crate::sim::{ClientId, Ended, EventKind, Fault, FaultKind, RenewMode, Target, Trace};
+use crate::sim::{ClientId, Ended, EventKind, Fault, RenewMode, Target, Trace};
 
 /// Some causes, in the order in which they are told.
 #[derive(Clone, PartialEq, Debug)]
@@ -17,8 +17,8 @@ pub struct Blame {
 /// A cause, with what it did in this run.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Culprit {
-    /// A fault, and its effect if that is worth a word.
-    Fault(Fault, Option<Effect>),
+    /// A fault, and what the run shows at its target.
+    Fault(Fault, Effect),
     /// A client released the lock without looking whose it was.
     CarelessRelease {
         /// The client that released it.
@@ -34,15 +34,15 @@ pub enum Culprit {
     Setting(&'static Key),
 }
 
-/// What a fault did.
+/// What a run shows at the target of a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Effect {
-    /// It ended the session of this client, which had no lock to lose.
-    ThrewOut(ClientId),
-    /// The service forgot the lock of this client.
-    Forgot(ClientId),
-    /// It hit this message of a client.
-    Hit(ClientId, DelayedMessage),
+pub struct Effect {
+    /// Whether its client had a lock that was taken away.
+    pub was_revoked: bool,
+    /// The first client whose lock the service forgot.
+    pub forgotten: Option<ClientId>,
+    /// The message that it held up or lost.
+    pub message: Option<DelayedMessage>,
 }
 
 /// How a client renewed a key that was not its own any more.
@@ -83,19 +83,15 @@ impl Blame {
 
 fn of_fault(run: &Run, fault: Fault) -> Culprit {
     let ended = |why| run.turns.iter().filter(move |turn| turn.why == Some(why));
-    let effect = match fault.target {
-        Target::Client(client) if fault.kind == FaultKind::Revoke => {
-            ended(Ended::Revoked).all(|it| it.client != client).then_some(Effect::ThrewOut(client))
-        }
-        _ if fault.kind == FaultKind::Failover => {
-            ended(Ended::Forgotten).next().map(|turn| Effect::Forgot(turn.client))
-        }
-        Target::Message(client, route) => {
-            let mut delayed = run.tries().filter(|it| it.id == client).flat_map(|it| &it.delays);
-            let hit = delayed.find(|it| (it.route, it.by) == (route, fault.extent.length()));
-            hit.map(|message| Effect::Hit(client, *message))
-        }
-        _ => None,
+    let own = run.tries().filter(|it| Some(it.id) == fault.target.client());
+    let is_hit = |it: &&DelayedMessage| {
+        matches!(fault.target, Target::Message(_, route) if route == it.route)
+            && it.by == fault.extent.length()
+    };
+    let effect = Effect {
+        was_revoked: ended(Ended::Revoked).any(|it| Some(it.client) == fault.target.client()),
+        forgotten: ended(Ended::Forgotten).next().map(|turn| turn.client),
+        message: own.flat_map(|it| &it.delays).find(is_hit).copied(),
     };
     Culprit::Fault(fault, effect)
 }

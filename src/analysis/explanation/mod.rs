@@ -11,7 +11,7 @@ pub use harmless::{Calm, Fate, Harmless, Leadership, Sequel, Term};
 use super::diagnosis::{Cause, Diagnosis, Finding, diagnose};
 use super::run::Run;
 use crate::link::{Params, Renewal, schema};
-use crate::sim::{FaultKind, OutcomeClass, Property, Target};
+use crate::sim::{OutcomeClass, Property, Target};
 
 /// All that the verdict of a run says.
 #[derive(Clone, PartialEq, Debug)]
@@ -21,7 +21,7 @@ pub struct Explanation {
     /// What decides the class of the run.
     pub main: Account,
     /// Its other harms, the worst first.
-    pub others: Vec<Report>,
+    pub others: Vec<Case>,
 }
 
 /// What decides the class of a run.
@@ -30,7 +30,7 @@ pub enum Account {
     /// A harm was done.
     Harm {
         /// The harm, and what caused it.
-        report: Box<Report>,
+        case: Box<Case>,
         /// What else it needed, if a reader would be misled without that.
         conditions: Option<Blame>,
     },
@@ -42,7 +42,7 @@ pub enum Account {
 
 /// One harm of a run.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Report {
+pub struct Case {
     /// The harm, its victims and its causes.
     pub finding: Finding,
     /// What the run shows of it.
@@ -70,29 +70,30 @@ pub fn explain(run: &Run) -> Explanation {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
             conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
             let conditions = (!conditions.is_empty()).then(|| Blame::of(run, &conditions));
-            Account::Harm { report: report(run, finding).into(), conditions }
+            Account::Harm { case: case(run, finding).into(), conditions }
         }
         None if *class == OutcomeClass::Incomplete => Account::Unknown,
         None => Account::Harmless(Harmless::of(run)),
     };
-    let others =
-        findings.iter().filter(|it| Some(*it) != worst).map(|it| report(run, it)).collect();
+    let others = findings.iter().filter(|it| Some(*it) != worst).map(|it| case(run, it)).collect();
     Explanation { diagnosis, main, others }
 }
 
-fn report(run: &Run, finding: &Finding) -> Report {
+fn case(run: &Run, finding: &Finding) -> Case {
     let blame = Blame::of(run, &finding.causes);
     let outlasts_lease = finding.harm != Property::Stuck
         && blame.masked.is_empty()
         && finding.causes.iter().all(takes_time)
         && run.tries().any(|client| client.lease_over.is_some());
-    Report { finding: finding.clone(), evidence: Evidence::of(run, finding), blame, outlasts_lease }
+    Case { finding: finding.clone(), evidence: Evidence::of(run, finding), blame, outlasts_lease }
 }
 
 /// Whether a cause is about a length of time, which readers compare with the lease.
 fn takes_time(cause: &Cause) -> bool {
     match cause {
-        Cause::Fault(fault) => fault.has_variable_length() || fault.kind == FaultKind::Partition,
+        Cause::Fault(fault) => {
+            fault.has_variable_length() || matches!(fault.target, Target::Connection(..))
+        }
         Cause::Setting(key) => [&schema::JOB, &schema::WORK, &schema::LATENCY].contains(key),
     }
 }

@@ -52,14 +52,14 @@ pub struct Demand {
 }
 
 impl Demand {
-    pub fn of(given: &Params, library: Option<&Library>) -> Demand {
-        let (params, custom) = (given, given.as_custom());
+    pub fn of(params: &Params, library: Option<&Library>) -> Demand {
+        let custom = params.as_custom();
         let freeze = if params.is_pause_freeze() { params.pause } else { Duration::ZERO };
         let (disruption, length) = match params.scenario == Scenario::Outage {
             true => (Disruption::Outage, params.pause),
             false => (Disruption::Freeze, freeze),
         };
-        let timers = || given.setup().client_ids().map(|client| custom.starts.of(client));
+        let timers = || params.setup().client_ids().map(|client| custom.starts.of(client));
         let spread =
             timers().max().unwrap_or(Time::ZERO).since(timers().min().unwrap_or(Time::ZERO));
         // A client that is frozen when its timer is due is late too.

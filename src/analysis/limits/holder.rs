@@ -10,12 +10,12 @@ use super::{
 use crate::link::{JobOfA, Params, ranges};
 use crate::sim::{
     Anchor, Duration, Ended, Event, EventKind, Fault, Node, Observer, Protocol, Renewing,
-    SLOWEST_SEED, Skip, Start, Time, Trace, World,
+    SLOWEST_SEED, Skip, Start, Time, World,
 };
 
 /// How many starts are tried in a run. Only a holder that renews very often has more steps, and
 /// those repeat.
-const MOST_ONSETS: u32 = 400;
+const MOST_STRIKES: u32 = 400;
 
 /// What the holder has to survive.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl Strike {
 
 /// A client that asks for the lock, does its work, and releases the lock.
 pub struct Holder {
-    /// Its runs without faults: with each job of the setup, first and last in the queue, and at the
+    /// Its runs without faults: with each job of the link, first and last in the queue, and at the
     /// worst offsets from the service's ticks. The holder is always A.
     runs: Vec<Params>,
     /// Added to every freeze. The round trip before it may have been fast, and then the lease began
@@ -197,7 +197,7 @@ impl Holder {
         let renewals = run.profile().finite_lease().as_micros()
             / run.interval_for(run.profile().finite_lease()).as_micros().max(1);
         let most_visits =
-            (MOST_ONSETS * 10 / u32::try_from(renewals.max(10)).unwrap_or(u32::MAX)).max(12);
+            (MOST_STRIKES * 10 / u32::try_from(renewals.max(10)).unwrap_or(u32::MAX)).max(12);
         let mut visits = 0;
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
@@ -245,7 +245,13 @@ fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
     let first = run.starts.of(A) + run.profile().finite_lease();
     // In an outage it is the client's library that looks, and it counts from the answer.
     let way = run.latency * if disruption == Disruption::Outage { 2 } else { 1 };
-    let events = Trace::of(without_waiter(run).setup()).events;
+    // A holder that begins again has lost its lock, and a leader may do that for hours.
+    let (mut world, mut events) = (World::new(without_waiter(run).setup()), Vec::new());
+    let begins_again = |it: &Event| it.client() == Some(A) && it.kind == EventKind::StartedOver;
+    let mut seen = 0;
+    while world.step(&mut events) && !events[seen..].iter().any(begins_again) {
+        seen = events.len();
+    }
     let last = events.iter().rev().find_map(|event| match event.kind {
         EventKind::Extended { until } if event.client() == Some(A) => Some(until),
         _ => None,

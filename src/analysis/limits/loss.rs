@@ -116,11 +116,11 @@ fn with_prompt_waiter(run: Params) -> Option<Params> {
 
 /// The freeze after which the write arrives just after the next holder's read. Then a fencing token
 /// on writes alone does not help either.
-fn until_next_read(onset: Strike) -> Duration {
+fn until_next_read(strike: Strike) -> Duration {
     // Only the first read counts, so a leader need not write on.
-    let run = onset.frozen_for(
-        onset.run.profile().finite_lease()
-            + onset.run.setup().handover()
+    let run = strike.frozen_for(
+        strike.run.profile().finite_lease()
+            + strike.run.setup().handover()
             + Duration::from_secs(180),
     );
     let renew = run.renewal();
@@ -131,5 +131,5 @@ fn until_next_read(onset: Strike) -> Duration {
     let froze = first(A, |kind| matches!(kind, EventKind::Paused { .. }));
     let read = first(B, |kind| matches!(kind, EventKind::Read { .. }));
     let length = froze.zip(read).map(|(froze, read)| read.since(froze)).unwrap_or_default();
-    length.saturating_sub(onset.run.latency) + Duration::from_millis(1)
+    length.saturating_sub(strike.run.latency) + Duration::from_millis(1)
 }

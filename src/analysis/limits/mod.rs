@@ -173,7 +173,7 @@ impl Report {
         }
     }
 
-    /// Works out all answers. The faults of the setup play no part in the limits.
+    /// Works out all answers. The faults of the link play no part in the limits.
     pub fn of(params: &Params) -> Report {
         Report::with_library(params, None)
     }
@@ -274,7 +274,7 @@ impl Limits {
     }
 }
 
-/// The run in which a freeze of `pause` comes at the worst moment. The setup must have no faults.
+/// The run in which a freeze of `pause` comes at the worst moment. The link must have no faults.
 pub(crate) fn worst_freeze(params: &Params) -> Params {
     let lock = params.as_custom();
     Holder::new(lock, Disruption::Freeze).longest().1.frozen_for(lock.pause)

@@ -68,7 +68,7 @@ impl Search {
     /// How many states a search visits at the most, unless it gets another budget.
     pub const BUDGET: u64 = 100_000_000;
 
-    /// A search in the runs of a setup that has not begun.
+    /// A search in the runs of a link that has not begun.
     pub fn new(params: &Params, bounds: Bounds) -> Search {
         let scope = Scope::new(params, bounds);
         let mut search = Search {

@@ -16,7 +16,7 @@ pub struct Findings {
     /// The smallest run that goes wrong: the one with the fewest added faults, then with the
     /// shortest ones, then with the earliest ones. Only faults that end at a step of the run are
     /// compared. So a pause that is shorter by less than the time between two steps can go wrong
-    /// too. It is a custom run, with the faults of the setup and the added ones.
+    /// too. It is a custom run, with the faults of the link and the added ones.
     pub counterexample: Option<Params>,
     /// How many faults were to be added at the most.
     pub asked: u8,

@@ -1,7 +1,7 @@
 //! A fault that the search has started, and the order that decides which run is the smallest.
 
 use crate::link::ranges;
-use crate::sim::{Duration, Extent, Fault, Target, Time};
+use crate::sim::{Duration, Extent, Fault, Time};
 
 /// A fault that has begun.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -15,15 +15,9 @@ pub struct InjectedFault {
 }
 
 impl InjectedFault {
-    /// Whether it still goes on at a later time. A lost message leaves nothing behind.
+    /// Whether it still goes on at a later time.
     pub fn goes_on(&self, at: Time) -> bool {
-        let Fault { target, extent, .. } = self.fault;
-        self.is_open
-            || match extent {
-                Extent::Forever => !matches!(target, Target::Message(..)),
-                Extent::For(length) => !self.fault.has_variable_length() && self.at + length > at,
-                Extent::Instant | Extent::By(_) => false,
-            }
+        self.is_open || self.fault.outlasts(at.since(self.at))
     }
 
     /// What it adds to the size of its schedule. An open fault counts for as long as it has lasted.

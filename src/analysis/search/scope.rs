@@ -11,7 +11,7 @@ pub fn base(params: &Params) -> Params {
     Params { faults, ..params.as_custom() }.checked().unwrap_or(*params)
 }
 
-/// Some bounds, fitted to the runs of a setup.
+/// Some bounds, fitted to the runs of a link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Scope {
     params: Params,
@@ -29,7 +29,7 @@ pub enum Obstacle {
 }
 
 impl Scope {
-    /// Fits bounds to the runs of a setup.
+    /// Fits bounds to the runs of a link.
     pub fn new(params: &Params, bounds: Bounds) -> Scope {
         let base = base(params);
         let most = bounds.max_faults.min(room(&base));
@@ -48,7 +48,7 @@ impl Scope {
         self.bounds
     }
 
-    /// Whether the setup's scenario has faults that are left out.
+    /// Whether the link's scenario has faults that are left out.
     pub(crate) fn leaves_faults_out(&self) -> bool {
         self.base.setup().faults.is_empty() && !self.params.setup().faults.is_empty()
     }
@@ -72,23 +72,17 @@ impl Scope {
     /// wait for: their start and the faults of a list. It is as long as any fault that is left out,
     /// but not longer than a fault can be.
     pub fn longest(&self) -> Duration {
-        let base = &self.base;
-        let params = base;
-        let work = base
-            .setup()
-            .client_ids()
-            .map(|client| base.setup().clients[client].work)
-            .max()
-            .unwrap_or_default();
+        let (params, setup) = (&self.base, self.base.setup());
+        let work = setup.clients.iter().map(|client| client.work).max().unwrap_or_default();
         // The next scheduled job comes a period later, and a holder may try for a whole deadline.
         let period = if params.workload.is_scheduled() { params.every } else { Duration::ZERO };
         let patience = period + params.hold + params.deadline.unwrap_or_default();
-        let service = params.setup().handover();
+        let service = setup.handover();
         let messages = (params.latency + params.jitter) * 5;
-        let starts = || base.setup().client_ids().map(|client| params.starts.of(client));
+        let starts = || setup.client_ids().map(|client| params.starts.of(client));
         let first = starts().min().unwrap_or_default();
         let span = starts().max().unwrap_or_default().since(first);
-        let own = base.setup().faults.iter().fold(span, |sum, fault| sum + fault.length());
+        let own = setup.faults.iter().fold(span, |sum, fault| sum + fault.length());
         let left_out = self.params.setup().faults.iter().map(|fault| fault.length()).max();
         ((params.profile().finite_lease() + patience + work + service + messages) * 2 + own)
             .max(left_out.unwrap_or_default())
@@ -106,8 +100,7 @@ impl Scope {
     /// back only after a lease are always down for the longer time.
     pub fn downs(&self) -> Vec<Duration> {
         let params = &self.base;
-        let after_a_lease =
-            (params.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end());
+        let after_a_lease = params.after_a_lease();
         match params.restart {
             Restart::Delayed => vec![after_a_lease],
             Restart::Prompt => vec![Duration::from_millis(100), after_a_lease],
@@ -117,11 +110,11 @@ impl Scope {
     /// Everything that can begin, in the order in which it is tried. What lasts for a while lasts
     /// as long as it can.
     pub fn faults(&self) -> Vec<Fault> {
-        let mut faults = Vec::new();
+        let (mut faults, setup) = (Vec::new(), self.base.setup());
         for kind in self.bounds.kinds.iter() {
             let extents: Vec<Extent> =
                 kind.rules().trials.iter().flat_map(|&it| self.extents(it)).collect();
-            for target in self.base.setup().tried_targets(kind) {
+            for target in setup.tried_targets(kind) {
                 faults.extend(extents.iter().map(|&extent| Fault::new(kind, target, extent)));
             }
         }

@@ -8,7 +8,7 @@ use crate::sim::ServerId;
 pub struct Servers(u8);
 
 impl Servers {
-    /// The servers that behave alike, because no fault of the setup hits a single one of them. With
+    /// The servers that behave alike, because no fault of the link hits a single one of them. With
     /// jitter there are none, because the messages of each take their own time.
     pub fn alike(params: &Params) -> Servers {
         let mut servers = Servers(0);

@@ -6,8 +6,8 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
 use super::browser;
+use super::clipboard::copy;
 use super::download::{blob, download};
-use super::share::copy;
 use crate::link::{Query, Subject, ThemeChoice};
 use crate::picture::embed::{
     Choices, Freedom, Host, address, file, height, single_file, site, snippet,

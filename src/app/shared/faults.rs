@@ -1,9 +1,10 @@
 //! The panel that adds and changes faults.
 
+mod lanes;
+
 use leptos::prelude::*;
 
 use super::browser;
-use super::fault_lanes::InPicture;
 use super::page::{Change, Page, Panel};
 use crate::analysis::editor::{
     FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
@@ -11,6 +12,7 @@ use crate::analysis::editor::{
 use crate::link::{Bounds, Kind, Params, Value, faults, ranges};
 use crate::sim::{Duration, Extent, Fault, Node, Time};
 use crate::text::editor::{beginning_name, victim_name, what_happens};
+use lanes::InPicture;
 
 /// What the sentences and the picture have in common.
 #[derive(Clone, Copy)]

@@ -5,10 +5,11 @@ pub mod background;
 pub mod browser;
 pub mod canvas;
 pub mod caption;
+pub mod clipboard;
 pub mod compare;
 pub mod download;
 pub mod embed;
-pub mod fault_lanes;
+
 pub mod faults;
 pub mod handles;
 pub mod moments;

@@ -201,7 +201,7 @@ fn Playing(page: Page) -> impl IntoView {
     let after = move || player.now.get().after.unwrap_or_else(length).to_string();
     view! {
         <div class="playing-controls">
-        <label for="moment">"Playhead"</label>
+        <label for="moment">"Moment"</label>
         <input
             id="moment"
             type="range"
@@ -211,7 +211,7 @@ fn Playing(page: Page) -> impl IntoView {
             max=move || length().to_string()
             prop:value=after
             value=untrack(after)
-            aria-label="Playhead of the story"
+            aria-label="Moment of the story"
             aria-valuetext=move || match &page.sight.get().moment {
                 Some(moment) => seconds(moment.now.since(Time::ZERO)),
                 None => "the end".into(),

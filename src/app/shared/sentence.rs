@@ -62,8 +62,8 @@ fn Whole(page: Page) -> impl IntoView {
     };
     // Some services round it.
     let granted = move || {
-        let given = page.query.get().params.settled();
-        let (params, granted) = (&given, given.setup().granted_lease());
+        let params = page.query.get().params.settled();
+        let granted = params.setup().granted_lease();
         let receiver = receiver_name(params.workload);
         match !params.profile().has_lease() || granted == page.query.get().params.lease {
             true if ends_with_scenario() => format!(" The {receiver} "),

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
-use web_sys::js_sys::Reflect;
 
+use super::clipboard::copy;
 use super::download::{blob, download, png};
 use super::embed::Embed;
 use super::page::{Change, Page};
@@ -15,9 +15,6 @@ use crate::link::{Query, View};
 use crate::picture;
 use crate::picture::{Place, Theme, export};
 use crate::sim::{Duration, Time};
-
-/// What is said where the page may not copy.
-const BY_HAND: &str = "The browser does not let the page copy. Select the text, and copy it.";
 
 /// The files that one can have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -100,23 +97,6 @@ pub fn Share(page: Page) -> impl IntoView {
         <OpenSaved page says />
         <p role="status">{says}</p>
     }
-}
-
-/// Puts a text into the clipboard, and says what became of that.
-pub fn copy(text: String, says: RwSignal<String>) {
-    let navigator = window().navigator();
-    // Pages that come over plain HTTP have no clipboard.
-    let has_clipboard = Reflect::get(&navigator, &"clipboard".into());
-    if !has_clipboard.is_ok_and(|clipboard| clipboard.is_truthy()) {
-        return says.set(BY_HAND.into());
-    }
-    let copied = JsFuture::from(navigator.clipboard().write_text(&text));
-    spawn_local(async move {
-        says.set(match copied.await {
-            Ok(_) => "Copied.".into(),
-            Err(_) => BY_HAND.into(),
-        });
-    });
 }
 
 /// Shows a run that was saved as JSON, from a file that is chosen or dropped, or from its text.

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 
 use super::live::Live;
+use crate::app::shared::clipboard::copy;
 use crate::app::shared::page::Page;
-use crate::app::shared::share::copy;
 use crate::link::Query;
 use crate::text::chooser::{Have, Stake, Store, Syntax, System, choose, highlight, timeout};
 

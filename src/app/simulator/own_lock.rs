@@ -86,7 +86,8 @@ fn LibraryOrService(page: Page) -> impl IntoView {
         query.view.library = word.strip_prefix(PREFIX).and_then(LibraryId::from_word);
         let bare = ServiceKind::from_word(&word).map(|service| with_service(&before, service));
         if let Some(params) = query.view.library.map(LibraryId::params).or(bare) {
-            query.params = Params { work: query.params.work, ..params };
+            query.params = Params { work: query.params.work, ..params }
+                .with_work_of_a(query.params.work_of_a());
             page.turn(Change::Step, query);
         }
     };

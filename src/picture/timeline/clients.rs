@@ -1,9 +1,8 @@
 //! Draws the lanes of the clients: what each of them thinks, and what happens to it.
 
-use super::Form;
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Ground, Label, Priority, Sign};
+use super::placement::{Ground, Label, Sign};
+use super::{Drawing, Form, Layer, Priority};
 use crate::analysis::run::{ClientAttempt, Interval, NEVER};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::metrics::width;

@@ -1,7 +1,6 @@
 //! Draws two runs on one time axis, to compare them.
 
-use super::drawing::{Drawing, Layer};
-use super::{Picture, View, axis, draw_one};
+use super::{Drawing, Layer, Picture, View, axis, draw_one};
 use crate::analysis::Run;
 use crate::picture::palette::Ink;
 use crate::picture::shape::{Pen, Shape};

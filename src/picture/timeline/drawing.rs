@@ -1,9 +1,8 @@
 //! A picture while it is being drawn: its layers, and the space that is left.
 
 use super::handles::Grip;
-use super::lanes::{Lane, Lanes};
-use super::placement::{Priority, Request};
-use super::{Picture, View};
+use super::lanes::Lanes;
+use super::{Drawing, Layer, Picture, View};
 use crate::analysis::Run;
 use crate::analysis::run::{ClientAttempt, NEVER, Turn};
 use crate::picture::axis::TimeAxis;
@@ -11,43 +10,6 @@ use crate::picture::collision::{FreeSpace, Weight};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point, Shape, Text};
 use crate::sim::{ClientId, Time};
-
-/// What lies over what, from the bottom up.
-#[derive(Clone, Copy, Debug)]
-pub enum Layer {
-    /// What lies behind everything else.
-    Back,
-    /// What travels between lanes.
-    Wire,
-    /// What lasts.
-    Bar,
-    /// What happens in a moment.
-    Mark,
-    /// Where time is torn out.
-    Tear,
-    /// Words, and the grounds behind them.
-    Text,
-    /// What must be seen.
-    Top,
-}
-
-/// A picture in the making.
-pub struct Drawing<'a> {
-    pub run: &'a Run,
-    pub view: &'a View<'a>,
-    pub lanes: Lanes,
-    pub axis: TimeAxis,
-    /// The columns between which time runs.
-    pub left: f64,
-    pub right: f64,
-    /// The size of the font.
-    pub font: i32,
-    pub space: FreeSpace,
-    pub requests: Vec<(Priority, Request)>,
-    /// The storage that stands above, while another one is drawn.
-    pub above: Option<Lane>,
-    layers: [Vec<Shape>; 7],
-}
 
 impl<'a> Drawing<'a> {
     pub fn new(run: &'a Run, view: &'a View<'a>) -> Drawing<'a> {

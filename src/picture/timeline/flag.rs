@@ -1,6 +1,6 @@
 //! Draws the flag on the axis. A fault that ends after it loses data.
 
-use super::drawing::{Drawing, Layer};
+use super::{Drawing, Layer};
 use crate::analysis::run::{Interval, NEVER};
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;

@@ -1,6 +1,6 @@
 //! Draws the question mark that hides the answer to a question.
 
-use super::drawing::{Drawing, Layer};
+use super::{Drawing, Layer};
 use crate::link::Subject;
 use crate::picture::collision::Weight;
 use crate::picture::palette::Ink;

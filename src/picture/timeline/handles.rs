@@ -1,6 +1,6 @@
 //! The places that a reader can drag: the end of the first lease, and the end of A’s fault.
 
-use super::drawing::{Drawing, Layer};
+use super::{Drawing, Layer};
 use crate::analysis::Run;
 use crate::analysis::run::NEVER;
 use crate::link::Scenario;

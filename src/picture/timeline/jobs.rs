@@ -1,8 +1,8 @@
 //! Draws a scheduled job: when it is due, who skips it, and the e-mails that arrive or do not.
 
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Label, Priority, Sign};
+use super::placement::{Label, Sign};
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::{ClientAttempt, NEVER, Saved};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};

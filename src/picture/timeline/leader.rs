@@ -1,7 +1,8 @@
 //! Draws the storage of leaders: one block for each row of writes by the same client.
 
-use super::drawing::{Drawing, Layer, rim};
-use super::placement::{Ground, Label, Priority};
+use super::drawing::rim;
+use super::placement::{Ground, Label};
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::NEVER;
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen};

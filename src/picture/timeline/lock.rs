@@ -1,9 +1,8 @@
 //! Draws the lane of the lock: who has it, as the lock service sees it.
 
-use super::Form;
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Ground, Label, Priority, Request};
+use super::placement::{Ground, Label};
+use super::{Drawing, Form, Layer, Priority, Request};
 use crate::analysis::run::{DelayedMessage, ServiceFault, ServiceFaultKind, Turn};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};

@@ -29,12 +29,14 @@ pub use handles::{Grip, Handle, HandleKind, handles};
 pub use lanes::{Lane, Lanes};
 
 use super::axis::TimeAxis;
+use super::collision::FreeSpace;
 use super::shape::Shape;
 use super::story::Playhead;
 use crate::analysis::Run;
-use crate::analysis::run::Interval;
+use crate::analysis::run::{Interval, ServiceFault};
 use crate::sim::{Duration, Time};
-use drawing::Drawing;
+use placement::Label;
+use speech::Speech;
 
 /// A picture has one of five forms, by where it stands and how much room it has.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -164,4 +166,70 @@ fn draw_one(run: &Run, view: &View) -> Picture {
     drawing.draw_flag();
     drawing.draw_now();
     drawing.finish(grips)
+}
+
+/// What lies over what, from the bottom up.
+#[derive(Clone, Copy, Debug)]
+enum Layer {
+    /// What lies behind everything else.
+    Back,
+    /// What travels between lanes.
+    Wire,
+    /// What lasts.
+    Bar,
+    /// What happens in a moment.
+    Mark,
+    /// Where time is torn out.
+    Tear,
+    /// Words, and the grounds behind them.
+    Text,
+    /// What must be seen.
+    Top,
+}
+
+/// A picture in the making.
+struct Drawing<'a> {
+    run: &'a Run,
+    view: &'a View<'a>,
+    lanes: Lanes,
+    axis: TimeAxis,
+    /// The columns between which time runs.
+    left: f64,
+    right: f64,
+    /// The size of the font.
+    font: i32,
+    space: FreeSpace,
+    requests: Vec<(Priority, Request)>,
+    /// The storage that stands above, while another one is drawn.
+    above: Option<Lane>,
+    layers: [Vec<Shape>; 7],
+}
+
+/// Which words get room first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    /// What went wrong, and the names without which no lane can be read.
+    Harm,
+    /// What caused it.
+    Fault,
+    /// Where two clients get in each other's way.
+    Conflict,
+    /// Who has the lock, and what it reads.
+    Lock,
+    /// What helps to follow the run.
+    Detail,
+    /// What goes as planned.
+    Routine,
+    /// What the picture shows without words too.
+    Spare,
+}
+
+/// Something that needs room.
+enum Request {
+    /// Words in or beside a lane.
+    Label(Label),
+    /// A pin below the lock that says what happened to the service.
+    Pin(ServiceFault),
+    /// What a client says.
+    Speech(Speech),
 }

@@ -1,8 +1,7 @@
 //! Draws the names of the lanes.
 
-use super::Form;
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
+use super::{Drawing, Form, Layer};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;

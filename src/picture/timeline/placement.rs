@@ -1,42 +1,11 @@
 //! Places the words of a picture, once everything else has its place.
 
-use super::drawing::{Drawing, Layer};
-use super::speech::Speech;
-use crate::analysis::run::ServiceFault;
+use super::{Drawing, Layer, Priority, Request};
 use crate::picture::collision::{Near, Placed, Weight, Wish};
 use crate::picture::metrics::width;
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point};
 use crate::sim::{ClientId, Time};
-
-/// Which words get room first.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Priority {
-    /// What went wrong, and the names without which no lane can be read.
-    Harm,
-    /// What caused it.
-    Fault,
-    /// Where two clients get in each other's way.
-    Conflict,
-    /// Who has the lock, and what it reads.
-    Lock,
-    /// What helps to follow the run.
-    Detail,
-    /// What goes as planned.
-    Routine,
-    /// What the picture shows without words too.
-    Spare,
-}
-
-/// Something that needs room.
-pub enum Request {
-    /// Words in or beside a lane.
-    Label(Label),
-    /// A pin below the lock that says what happened to the service.
-    Pin(ServiceFault),
-    /// What a client says.
-    Speech(Speech),
-}
 
 /// Words, from the longest form to the shortest.
 pub struct Label {

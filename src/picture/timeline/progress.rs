@@ -1,9 +1,8 @@
 //! Draws work that does not get done: a hang, and the time in which nobody works.
 
-use super::Form;
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Ground, Label, Priority};
+use super::placement::{Ground, Label};
+use super::{Drawing, Form, Layer, Priority};
 use crate::analysis::run::{ClientAttempt, Interval, NEVER};
 use crate::picture::collision::{Near, Wish};
 use crate::picture::palette::{Ink, Shade};

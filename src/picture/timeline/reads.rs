@@ -1,8 +1,8 @@
 //! Draws each read as a dashed arrow from the storage to its client, with what it found.
 
-use super::drawing::{Drawing, Layer};
-use super::placement::{Ground, Label, Priority};
+use super::placement::{Ground, Label};
 use super::writes::around;
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::Read;
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};

@@ -1,8 +1,8 @@
 //! Draws the servers of Redlock, as thin strips or as lanes.
 
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Ground, Label, Priority};
+use super::placement::{Ground, Label};
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::{ServerKey, ServiceFaultKind, Turn};
 use crate::picture::collision::{Near, Wish};
 use crate::picture::palette::{Ink, Shade};

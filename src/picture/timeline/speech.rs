@@ -1,9 +1,7 @@
 //! Draws what the clients say.
 
-use super::Form;
-use super::drawing::{Drawing, Layer};
 use super::lanes::Lane;
-use super::placement::{Priority, Request};
+use super::{Drawing, Form, Layer, Priority, Request};
 use crate::analysis::run::ClientAttempt;
 use crate::picture::collision::{Area, Weight};
 use crate::picture::metrics::width;
@@ -153,8 +151,11 @@ impl Drawing<'_> {
                 self.right,
                 lane.middle() + height / 2.0,
             );
-            self.space.take(area, Weight::Solid);
-            return self.bubble(area, labels::speech(speech.thought)[0], Ink::Bad);
+            if self.space.is_free(area, Weight::Solid) {
+                self.space.take(area, Weight::Solid);
+                self.bubble(area, labels::speech(speech.thought)[0], Ink::Bad);
+            }
+            return;
         }
         let end = if client.got.is_none() {
             client.gave_up.map_or(self.left, |(at, _)| self.seen_x(at))

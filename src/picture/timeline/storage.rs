@@ -1,7 +1,8 @@
 //! Draws the storage: a block for each client’s data. Lost data breaks into pieces.
 
-use super::drawing::{Drawing, Layer, rim};
-use super::placement::{Ground, Label, Priority, Shown, Sign};
+use super::drawing::rim;
+use super::placement::{Ground, Label, Shown, Sign};
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::{NEVER, Refused, Saved};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};

@@ -1,6 +1,6 @@
 //! Draws the time axis and the line for the present moment.
 
-use super::drawing::{Drawing, Layer};
+use super::{Drawing, Layer};
 use crate::picture::collision::Weight;
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;

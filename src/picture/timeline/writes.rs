@@ -1,8 +1,9 @@
 //! Draws data on its way to the storage, with its token or version.
 
-use super::drawing::{Drawing, Layer, along, rim};
+use super::drawing::{along, rim};
 use super::lanes::Lane;
-use super::placement::{Ground, Label, Priority};
+use super::placement::{Ground, Label};
+use super::{Drawing, Layer, Priority};
 use crate::analysis::run::Arrival;
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};

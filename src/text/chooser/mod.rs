@@ -29,7 +29,7 @@ pub struct Advice {
 impl Advice {
     /// A warning, if the code does not renew its lease and the reader's work outlasts that.
     pub fn warning(&self, reader: &Params) -> Option<String> {
-        let work = if reader.is_pause_work() { reader.pause } else { reader.work };
+        let work = reader.work_of_a();
         let run = self
             .run
             .filter(|run| run.profile().has_lease() && !run.has_renewals() && run.lease <= work)?;
@@ -42,9 +42,8 @@ impl Advice {
 
     /// The link that asks how long the lease of this lock should be, with the reader's own numbers.
     pub fn lease_question(&self, reader: &Params) -> Option<Query> {
-        let Params { lease, work, pause, .. } = *reader;
-        let (work, pause) =
-            if reader.is_pause_work() { (pause, Duration::ZERO) } else { (work, pause) };
+        let (lease, work) = (reader.lease, reader.work_of_a());
+        let pause = if reader.is_pause_work() { Duration::ZERO } else { reader.pause };
         let mut query = Query {
             params: Params {
                 lease,

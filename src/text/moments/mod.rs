@@ -9,8 +9,7 @@ mod work;
 
 use super::names::{clients, exact};
 use super::services::{ServiceWords, service_words};
-use crate::analysis::Repeat;
-use crate::analysis::moment::{Meaning, Moment};
+use crate::analysis::moment::{Meaning, Moment, Repeat};
 use crate::sim::{ClientId, Duration, Setup, Time, Token, WorkloadKind};
 
 /// Where a sentence about a moment stands.

@@ -6,7 +6,7 @@ use crate::analysis::run::DelayedMessage;
 use crate::link::faults::print_fault;
 use crate::link::schema::name;
 use crate::link::{JobOfA, Key, Params, Renewal};
-use crate::sim::{Fault, Setup};
+use crate::sim::{Fault, FaultKind, Setup, Target};
 use crate::text::faults::{Tense, fault_clause, message_name};
 use crate::text::names::{list, service_name};
 use crate::text::phrases::{number, seconds, times};
@@ -47,21 +47,27 @@ fn clause(culprit: Culprit, params: &Params) -> String {
     }
 }
 
-fn fault(fault: &Fault, effect: Option<Effect>, setup: &Setup) -> String {
+fn fault(fault: &Fault, effect: Effect, setup: &Setup) -> String {
     let clause = fault_clause(fault, setup, Tense::Past);
-    match effect {
-        None => clause,
-        Some(Effect::ThrewOut(client)) => {
+    match (fault.kind, fault.target, effect) {
+        (FaultKind::Revoke, Target::Client(client), Effect { was_revoked: false, .. }) => {
             format!("{client} was thrown out by {}", service_name(setup.service.kind()))
         }
-        Some(Effect::Forgot(client)) => format!("{clause} and forgot {client}’s lock"),
-        Some(Effect::Hit(client, DelayedMessage { route, topic, by, .. })) => {
+        (FaultKind::Failover, _, Effect { forgotten: Some(client), .. }) => {
+            format!("{clause} and forgot {client}’s lock")
+        }
+        (
+            _,
+            Target::Message(client, route),
+            Effect { message: Some(DelayedMessage { topic, by, .. }), .. },
+        ) => {
             let message = message_name(client, route, topic, setup);
             match by {
                 Some(by) => format!("{message} was {} late", seconds(by)),
                 None => format!("{message} never arrived"),
             }
         }
+        _ => clause,
     }
 }
 

@@ -3,7 +3,7 @@
 use super::causes::{careless_renewal, clauses};
 use super::data_of;
 use crate::analysis::Run;
-use crate::analysis::explanation::{Evidence, FreeLock, Luck, Overwrite, Price, Report, Stranded};
+use crate::analysis::explanation::{Case, Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 use crate::analysis::run::Turn;
 use crate::sim::{Ended, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
@@ -11,7 +11,7 @@ use crate::text::names::{capital, clients, sentence_case, service_name};
 use crate::text::phrases::{about, never_get_the_lock, number, seconds, times};
 
 /// What happened, without a full stop.
-pub fn title(run: &Run, Report { finding, evidence, .. }: &Report) -> String {
+pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
     let (victims, workload) = (&finding.victims, run.workload());
     let who = clients(victims);
     match *evidence {
@@ -52,13 +52,13 @@ pub fn title(run: &Run, Report { finding, evidence, .. }: &Report) -> String {
 }
 
 /// The causes, and how they led to the harm.
-pub fn reason(run: &Run, report: &Report) -> String {
+pub fn reason(run: &Run, case: &Case) -> String {
     let service = service_name(run.params.service);
-    let lease = match report.outlasts_lease {
+    let lease = match case.outlasts_lease {
         true => format!(" on a lease of {}", seconds(run.setup().granted_lease())),
         false => String::new(),
     };
-    let how = match report.evidence {
+    let how = match case.evidence {
         Evidence::Loss { ref restored, overwrite, .. } => {
             let how = overwrite.map(|it| loss(run, it)).unwrap_or_default();
             match restored.as_slice() {
@@ -78,7 +78,7 @@ pub fn reason(run: &Run, report: &Report) -> String {
                 Luck::HeldBack => format!("{service} had let nobody else in"),
                 Luck::NewestData => "on the newest data".into(),
             };
-            format!(" {} wrote late, but {luck}.", clients(&report.finding.victims))
+            format!(" {} wrote late, but {luck}.", clients(&case.finding.victims))
         }
         Evidence::Duplicate { free_lock, .. } => {
             free_lock.map(|it| duplicate(it, run.setup())).unwrap_or_default()
@@ -90,12 +90,12 @@ pub fn reason(run: &Run, report: &Report) -> String {
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
     };
-    format!("{}{lease}.{how}", sentence_case(&clauses(&report.blame, &run.params)))
+    format!("{}{lease}.{how}", sentence_case(&clauses(&case.blame, &run.params)))
 }
 
 /// What a leader achieved by giving up. Empty for any other harm.
-pub fn price(report: &Report) -> &'static str {
-    let Evidence::Stepdown { price, .. } = report.evidence else { return "" };
+pub fn price(case: &Case) -> &'static str {
+    let Evidence::Stepdown { price, .. } = case.evidence else { return "" };
     match price {
         Price::Needless => " It could not know that the lock was still its own.",
         Price::TooLate => " It stopped only after its lease was over, too late to be safe.",

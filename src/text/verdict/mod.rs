@@ -6,7 +6,7 @@ mod harms;
 
 use super::phrases::{number, owners, seconds};
 use crate::analysis::Run;
-use crate::analysis::explanation::{Account, Evidence, Explanation, Report, Stranded};
+use crate::analysis::explanation::{Account, Case, Evidence, Explanation, Stranded};
 use crate::sim::{ClientId, Duration, Ending, Property, Time};
 use causes::clauses;
 
@@ -27,17 +27,16 @@ pub struct Verdict {
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let Explanation { diagnosis, main, others } = explanation;
     let (Finale { title, mut reason }, worst) = match main {
-        Account::Harm { report, conditions } => {
+        Account::Harm { case, conditions } => {
             let also =
                 conditions.as_ref().map(|it| format!(" Also, {}.", clauses(it, &run.params)));
-            let reason =
-                harms::reason(run, report) + &also.unwrap_or_default() + harms::price(report);
-            (Finale { title: harms::title(run, report) + ".", reason }, Some(&report.finding))
+            let reason = harms::reason(run, case) + &also.unwrap_or_default() + harms::price(case);
+            (Finale { title: harms::title(run, case) + ".", reason }, Some(&case.finding))
         }
         Account::Unknown => (Finale::new("The end is not known.", "Nothing is lost so far."), None),
         Account::Harmless(harmless) => (harmless::finale(run, *harmless), None),
     };
-    for other @ Report { finding, blame, .. } in others {
+    for other @ Case { finding, blame, .. } in others {
         let title = harms::title(run, other);
         if worst.is_none_or(|worst| worst.causes != finding.causes) {
             reason += &format!(" {title}: {}.", clauses(blame, &run.params));

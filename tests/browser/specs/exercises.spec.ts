@@ -24,7 +24,7 @@ const SOLUTIONS: Action[][] = [
   [["button", "It cannot be done"]],
   FAILOVER,
   [["combobox", "Who", "B"], at("0"), lasts("12")],
-  [what("hangs, and never recovers")],
+  [what("hangs in its work for good")],
   [["button", "Remove this fault"], ADD, at("9")],
 ];
 

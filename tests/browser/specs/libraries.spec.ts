@@ -58,3 +58,10 @@ test("the code for a scheduled job has an idempotency key", async ({ page }) => 
   await page.getByRole("link", { name: "Choose a check, with code" }).click();
   await expect(page.locator("#which pre")).toContainText(/idempotency/i);
 });
+
+test("the length of my work stays when I choose a library, whichever scenario it came from", async ({ page }) => {
+  await open(page, "scenario=overrun&pause=25&ask=lease");
+  await page.getByRole("combobox", { name: "My service or library" }).selectOption("library=redsync");
+  await expect(page.getByRole("textbox", { name: "Length of my job" })).toHaveValue("25");
+  await expect(page.locator("#limits-summary")).toContainText("even without a freeze");
+});

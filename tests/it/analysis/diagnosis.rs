@@ -1,4 +1,4 @@
-//! Tests of `src/diagnosis.rs`.
+//! Tests of `src/analysis/diagnosis.rs`.
 
 use lock_simulator::analysis::diagnose;
 use lock_simulator::analysis::diagnosis::{suspects, without};

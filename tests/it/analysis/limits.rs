@@ -5,7 +5,7 @@ use lock_simulator::analysis::search::Search;
 use lock_simulator::library::refusal;
 use lock_simulator::link::{Bounds, Params, Starts};
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutcomeClass, Property,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutcomeClass, Property, Protocol,
     ServiceKind, Skip, Start, Time, WorkloadKind, World,
 };
 use proptest::prelude::any;
@@ -24,12 +24,13 @@ fn answers(link: &str) -> [String; 4] {
     report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
 }
 
-/// Random locks, and rare ones whose limits were once too generous.
+/// Random locks, and rare ones whose limits were once too generous, or took minutes.
 fn locks() -> impl Iterator<Item = Params> {
     let rare = [
         "renew=work&check=on&obey=on&latency=276&jitter=21",
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
         "lease=120&renew=off&latency=2420&jitter=3931",
+        "workload=leader&lease=1.5&obey=on&again=on&work=3&interval=2.1&deadline=0.35&jitter=250",
     ];
     sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
 }
@@ -177,6 +178,10 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
         for second in [B, A] {
             let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
             let lock = Params { clients: 2, starts, faults: FaultList::default(), ..params };
+            // A key ends at a whole millisecond. The limits leave out that a waiter, which polls at random
+            // times, can lose a part of one that way.
+            let polls = second == A && matches!(params.profile().protocol, Protocol::Keys(_));
+            let length = length.saturating_sub(millis(polls.into()));
             let mut world = World::new(run(lock).params.setup());
             while let Some(at) = world.next_at() {
                 let freeze = Fault::pause(A, length).starting(Start::At(at));

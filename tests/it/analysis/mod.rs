@@ -5,6 +5,7 @@ mod differences;
 mod editing;
 mod fault_sentences;
 pub mod limits;
+mod moments;
 mod remedies;
 mod search;
 mod search_agrees;

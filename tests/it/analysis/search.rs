@@ -289,7 +289,7 @@ fn bounds_are_written_as_they_are_read() {
     assert_eq!(bounds(""), Bounds::default());
     assert_eq!(bounds("late").print(), "late:1");
     for (text, named) in [
-        ("worse", "worse is not possible: it takes one of overlap, double, late"),
+        ("worse", "worse is not possible: it takes one of lost-update, overwritten, duplicate"),
         ("late:5", "5 is not possible: it takes a number of faults from 0 to 4."),
         (
             "late:1:pause.rain",

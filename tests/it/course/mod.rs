@@ -54,6 +54,7 @@ fn a_solution_that_changes_something_locked_fails_and_is_told_what() {
     for (link, rule) in [
         ("exercise=5&pause=9", "storage=any: this exercise locks storage at fencing."),
         ("exercise=3&service=redis", "allows only crash, delay"),
+        ("exercise=9&scenario=revoke", "allows only"),
         ("exercise=3&service=redis&scenario=overrun", "locks job"),
         ("exercise=1&scenario=custom&faults=pause:A:0.3:8,pause:B:9:1", "allows one."),
         ("exercise=4&scenario=normal&work=40&pause=3", "locks pause at 12"),

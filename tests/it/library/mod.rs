@@ -75,7 +75,8 @@ fn the_advice_for_every_library_fits_and_is_final() {
     for library in Library::all() {
         let own = query(&format!("library={}&work=20&pause=20", library.id.word()));
         let first = report(&own);
-        let params = first.advice.expect(library.id.word()).applied(own.params);
+        let params =
+            first.advice.unwrap_or_else(|| panic!("{}", library.id.word())).applied(own.params);
         let second = report(&Query { params, ..own });
         assert!(second.is_met_by(&second.own), "{}", library.id.word());
         assert_eq!((second.offer(), second.code()), (None, Some(library.code(&params))));

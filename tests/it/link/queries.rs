@@ -353,3 +353,23 @@ fn an_old_link_to_the_map_opens_its_run_with_a_notice() {
         assert_eq!(Query::parse(link), (Query::parse("pause=3").0, vec![Notice::MapRemoved]));
     }
 }
+
+#[test]
+fn the_documents_name_every_kind_of_fault() {
+    let (links, commands) =
+        (include_str!("../../../docs/links.md"), include_str!("../../../docs/command-line.md"));
+    for kind in lock_simulator::sim::FaultKind::ALL {
+        let (word, _) = kind.rules().example.split_once(':').expect("it has a target");
+        assert!(links.contains(&format!("`{word}:")), "docs/links.md lacks {word}");
+        assert!(commands.contains(kind.word()), "docs/command-line.md lacks {}", kind.word());
+    }
+}
+
+#[test]
+fn the_work_of_a_moves_into_the_key_that_another_scenario_has_for_it() {
+    let [overrun, library] =
+        ["scenario=overrun&pause=25", "library=redsync"].map(|it| Query::parse(it).0.params);
+    let moved = library.with_work_of_a(overrun.work_of_a());
+    assert_eq!(Query::from(moved).print(), "service=redlock&lease=8&work=25");
+    assert_eq!(overrun.with_work_of_a(moved.work_of_a()), overrun);
+}

@@ -1,4 +1,4 @@
-//! Kubernetes, PostgreSQL, ShedLock and Consul. `explore/worst_cases.rs` has their times.
+//! Kubernetes, PostgreSQL, ShedLock and Consul. `analysis/worst_cases.rs` has their times.
 
 use lock_simulator::analysis::table::{best_check, column, rows};
 use lock_simulator::link::presets::with_service;

@@ -56,6 +56,17 @@ fn only_slews(params: &Params) -> bool {
         && !params.setup().faults.iter().any(|fault| forgets(fault.kind))
 }
 
+/// The same run, but a client that would never reach the primary again does after 20 s.
+fn with_healing_cuts(params: Params) -> Params {
+    let healed = |fault: Fault| match (fault.kind, fault.extent) {
+        (FaultKind::Partition | FaultKind::Split, Extent::Forever) => {
+            Fault { extent: Extent::For(crate::support::seconds(20)), ..fault }
+        }
+        _ => fault,
+    };
+    Params { faults: params.faults.filter_map(|_, fault| Some(healed(fault))), ..params }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
 
@@ -138,7 +149,7 @@ proptest! {
 
     #[test]
     fn once_cuts_are_over_every_waiter_gets_the_lock_or_hears_why_not(
-        params in custom_setups(with_tokens()),
+        params in custom_setups(with_tokens()).prop_map(with_healing_cuts),
     ) {
         let trace = Trace::of(params.setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
@@ -147,7 +158,7 @@ proptest! {
 
     #[test]
     fn if_redis_comes_back_every_client_gets_the_key(
-        params in custom_setups(&[ServiceKind::Redis]),
+        params in custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_cuts),
     ) {
         let for_ever = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
         if !params.setup().faults.iter().any(for_ever) {

@@ -1,6 +1,6 @@
 //! Which controls an embedded figure has, as a list of names.
 
-use super::schema::{KEYS, Key};
+use super::{KEYS, Key};
 
 /// The parts that a figure can have besides the controls for keys.
 pub const PARTS: [&str; 2] = ["steps", "tools"];

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 
-use super::conformance::{range, seconds};
+use super::{range, seconds};
 use crate::conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
 use crate::link::Query;
 use crate::sim::{ServiceKind, WorkloadKind};

@@ -3,10 +3,10 @@
 use leptos::portal::Portal;
 use leptos::prelude::*;
 
-use super::browser;
-use super::faults::Editor;
-use super::page::{Change, Page, Panel};
+use super::Editor;
 use crate::analysis::editor::{Sentence, Word, pressed};
+use crate::app::shared::browser;
+use crate::app::shared::page::{Change, Page, Panel};
 use crate::link::{ranges, schema};
 use crate::picture::{Lane, Picture, nearest, slide};
 use crate::sim::{Duration, Extent, Node, ServerId, Time};

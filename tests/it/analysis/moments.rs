@@ -1,0 +1,62 @@
+//! The moments of a run.
+
+use std::mem::discriminant;
+
+use lock_simulator::analysis::moment::{FaultMoment, Meaning, Waking};
+use lock_simulator::analysis::{Run, moments};
+use lock_simulator::link::Query;
+use lock_simulator::sim::{EventKind, FaultKind, ServiceKind};
+use lock_simulator::text::{Voice, log, say};
+
+use crate::support::{any_setups, sample};
+
+fn run(link: &str) -> Run {
+    Run::of(Query::parse(link).0.params)
+}
+
+#[test]
+fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
+    for (link, waking, caption) in [
+        ("pause=8", Waking::Mistaken, "A wakes up, and thinks the lock is still its own."),
+        ("pause=3", Waking::InTime, "A wakes up in time."),
+    ] {
+        let run = run(link);
+        let is_it = |meaning: &Meaning| matches!(meaning, Meaning::Fault(_, FaultMoment::Woke(it)) if *it == waking);
+        let moment = moments(&run).into_iter().find(|it| is_it(&it.meaning)).expect(link);
+        let said = [Voice::Log, Voice::Caption].map(|voice| say(&moment, voice, run.setup()));
+        assert_eq!(said, ["A wakes up and goes on.", caption].map(|it| Some(it.into())));
+    }
+}
+
+#[test]
+fn the_log_has_one_line_for_each_step() {
+    for run in sample(any_setups()).take(200).map(Run::of) {
+        let steps = moments(&run).into_iter().filter(|moment| moment.is_step);
+        assert!(steps.map(|it| it.event).eq(log(&run).iter().map(|line| line.event)));
+    }
+}
+
+#[test]
+fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
+    for kind in FaultKind::ALL {
+        let link = |service| {
+            format!("service={service}&scenario=custom&work=3&faults={}", kind.rules().example)
+        };
+        let runs: Vec<Run> = ServiceKind::WORDS.iter().map(|service| run(&link(service))).collect();
+        let told: Vec<_> = runs
+            .iter()
+            .flat_map(|run| {
+                moments(run).into_iter().map(|it| discriminant(&run.trace.events[it.event].kind))
+            })
+            .collect();
+        for event in runs.iter().flat_map(|run| &run.trace.events) {
+            // The steps around these say enough.
+            let is_silent = matches!(event.kind, EventKind::Releasing | EventKind::Finished);
+            assert!(
+                is_silent || told.contains(&discriminant(&event.kind)),
+                "{kind:?}: {:?} has no moment in src/analysis/moment",
+                event.kind
+            );
+        }
+    }
+}
