@@ -171,7 +171,7 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
-    let mut tried = 0;
+    let (mut tried, mut costly) = (0, Vec::new());
     for params in search_bases().take(150) {
         let Ok(length) = Report::of(&params).own.freeze.length else { continue };
         let gap = millis(1) + params.jitter;
@@ -189,13 +189,16 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
                 // A waiter that is turned away has no lock to lose.
                 let is_refusal =
                     |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
-                trace.trace.events.retain(|event| second == B || !is_refusal(event.kind));
-                assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
+                let first = trace.events.iter().find(|it| it.kind == EventKind::Asked);
+                let waits = first.and_then(Event::client) == Some(B);
+                trace.trace.events.retain(|event| !waits || !is_refusal(event.kind));
+                costly.extend(costs_the_lock(&trace).then(|| link(&trace.params)));
                 tried += 1;
                 while world.next_at() == Some(at) && world.step(&mut ()) {}
             }
         }
     }
+    assert!(costly.is_empty(), "{}", costly.join("\n"));
     assert!(tried > 3_000, "only {tried} starts were tried");
 }
 
