@@ -6,7 +6,7 @@
 //! | [`moments`] | what each event means to a reader |
 //! | [`diagnose`] | its harms and their causes, found by running again without them |
 //! | [`explain`] | how it came to its end |
-//! | [`next_step`] | a remedy that was tried, or another run to look at |
+//! | [`next_step()`] | a remedy that was tried, or another run to look at |
 //!
 //! | of many runs | |
 //! | --- | --- |

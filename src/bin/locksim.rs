@@ -19,7 +19,7 @@ use lock_simulator::library::Library;
 use lock_simulator::link::{Bounds, Kinds, Query};
 use lock_simulator::picture;
 use lock_simulator::picture::{Picture, Place, Scene, Theme, export, file};
-use lock_simulator::sim::Property;
+use lock_simulator::sim::{FaultKind, Frequency, Property};
 use lock_simulator::text::limits::ASSUMPTIONS;
 use lock_simulator::text::search::{SearchSummary, answer_word, bounds_in_words, runs};
 use lock_simulator::text::settings::why_refused;
@@ -75,10 +75,7 @@ enum Command {
         /// How many faults to add at most, from 0 to 4.
         #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
-        /// Which faults to add, or none. The default is pause,crash,delay,cut,jump,restart,failover.
-        /// For missed, stuck and stepdown it has outage,hang,stop too. There are also lose, back,
-        /// split and revoke.
-        #[arg(long, value_parser = |text: &str| Kinds::read(text, ','))]
+        #[arg(long, help = kinds_help(), value_parser = |text: &str| Kinds::read(text, ','))]
         kinds: Option<Kinds>,
         /// How many states to visit at most. After that, the answer is incomplete.
         #[arg(long, default_value_t = Search::BUDGET)]
@@ -111,6 +108,21 @@ enum Format {
     #[default]
     Text,
     Json,
+}
+
+/// The help for `--kinds`, from the table of faults.
+fn kinds_help() -> String {
+    let words = |frequency| {
+        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().frequency == frequency);
+        kinds.map(|kind| kind.word()).collect::<Vec<&str>>().join(",")
+    };
+    format!(
+        "Which faults to add, or none. The default is {}. For missed, stuck and stepdown it has {} \
+             too. There are also {}",
+        words(Frequency::Common),
+        words(Frequency::AgainstProgress),
+        words(Frequency::Rare)
+    )
 }
 
 fn main() -> ExitCode {

@@ -15,7 +15,7 @@ use crate::sim::{
 const INTO_WORK: Duration = Duration::from_millis(250);
 
 /// How long a server of Redlock takes to come back, if nothing holds it up.
-const PROMPT: Duration = Duration::from_millis(100);
+const QUICK_RESTART: Duration = Duration::from_millis(100);
 
 /// How long a leader has led when its fault starts.
 const INTO_TERM: Duration = Duration::from_secs(2);
@@ -148,7 +148,7 @@ impl Params {
         let (params, a) = (self, ClientId::A);
         let offset = match params.workload {
             WorkloadKind::Update | WorkloadKind::Cron => INTO_WORK.min(self.client(a).work / 2),
-            // With its usual values, client-go renews at just that moment.
+            // With its usual values, client-go renews at `INTO_TERM`. The fault comes after that.
             WorkloadKind::Leader if params.profile().is_timed_by_waiters() => INTO_TERM + INTO_WORK,
             WorkloadKind::Leader => INTO_TERM,
         };
@@ -181,9 +181,11 @@ impl Params {
                 Failover::Election | Failover::Promotion => {
                     Fault::new(FailsOver, Target::Service, Extent::Instant)
                 }
-                Failover::Restart => {
-                    Fault::new(Restart, last, Extent::For(PROMPT.max(params.least_absence())))
-                }
+                Failover::Restart => Fault::new(
+                    Restart,
+                    last,
+                    Extent::For(QUICK_RESTART.max(params.least_absence())),
+                ),
             }),
             Scenario::Custom => params.faults.filter_map(|_, fault| {
                 let least =

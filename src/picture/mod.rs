@@ -1,6 +1,6 @@
 //! What a run looks like: its layout, the timing of its story, painting, and files to save.
 //!
-//! [`draw`] makes a list of shapes from a run, and [`paint`] draws them with any backend of
+//! [`draw`] makes a list of shapes from a run, and [`paint()`] draws them with any backend of
 //! plotters. A [`Story`] plays in that picture. A [`Scene`] has all that the page shows of a run.
 
 mod axis;

@@ -1,6 +1,10 @@
 //! What goes wrong in a run, as data. Every fault has the same four parts, and
 //! [`FaultKind::rules`] says which of them go together.
 
+pub(super) mod table;
+
+pub use table::FaultKind;
+
 use std::ops::Deref;
 
 use serde::Serialize;
@@ -19,43 +23,6 @@ pub struct Fault {
     pub start: Start,
     /// How long it lasts, or how far it goes.
     pub extent: Extent,
-}
-
-super::choice::choices! {
-    /// What can go wrong. [`FaultKind::rules`] has a row for each.
-    FaultKind {
-        /// A client does nothing at all for a while: a garbage collection, a suspended machine.
-        Pause = "pause",
-        /// A client dies and does not come back.
-        Crash = "crash",
-        /// The next message on a route takes longer.
-        Delay = "delay",
-        /// A client and a lock server cannot talk, in either direction.
-        Partition = "cut",
-        /// The wall clock of a client or of a lock server is set ahead.
-        Jump = "jump",
-        /// A server that holds keys dies. If it comes back, it has lost its memory.
-        Restart = "restart",
-        /// The lock service loses its leader or its primary, and another takes its place.
-        Failover = "failover",
-        /// The next message on a route never arrives.
-        Lose = "lose",
-        /// The wall clock of a client is set back.
-        Back = "back",
-        /// A failover after which one client still talks to the old server. A leader without the
-        /// others can do nothing for it. A primary of Redis goes on as before.
-        Split = "split",
-        /// The lock service answers nobody, and forgets nothing. A service with a leader has lost
-        /// its quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
-        Outage = "outage",
-        /// A client's work stands still, and its library goes on renewing. A client that is not at
-        /// work hangs as soon as it is.
-        Hang = "hang",
-        /// A client is shut down in good order, and does not come back.
-        Stop = "stop",
-        /// A client's session is killed, or its key is deleted. Nobody tells it.
-        Revoke = "revoke",
-    }
 }
 
 /// What a fault hits.

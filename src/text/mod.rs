@@ -2,7 +2,7 @@
 //! the model.
 //!
 //! The log and the captions are two voices for the same moments: see [`say`]. They share their
-//! vocabulary with the [`verdict`] and the [`labels`].
+//! vocabulary with the [`verdict()`] and the [`labels`].
 
 mod button;
 pub mod chooser;

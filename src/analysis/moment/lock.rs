@@ -49,9 +49,9 @@ pub enum LockMoment {
     /// It looks at its lease before it writes, and finds it good.
     Checked {
         /// Whether that is true. It is not if the client's clock is wrong.
-        is_right: bool,
+        is_clock_right: bool,
         /// Whether it will have lost the lock when it writes.
-        is_in_vain: bool,
+        is_lost_before_write: bool,
     },
     /// It is done, and keeps the lock for its minimum hold.
     Lingers {
@@ -133,8 +133,8 @@ impl LockMoment {
             },
             EventKind::BackInTouch => LockMoment::BackInTouch,
             EventKind::Checked { good: true } => LockMoment::Checked {
-                is_right: judge.may_rely(me),
-                is_in_vain: client()
+                is_clock_right: judge.may_rely(me),
+                is_lost_before_write: client()
                     .lost
                     .zip(client().sent)
                     .is_some_and(|(lost, sent)| sent > lost),

@@ -72,7 +72,7 @@ pub struct ClientAttempt {
     pub crashed: Option<Time>,
     /// When and why it stopped without having written.
     pub gave_up: Option<(Time, GaveUp)>,
-    /// The place in [`Run::turns`] of its turn with the lock.
+    /// The place in [`Run::turns`](super::Run::turns) of its turn with the lock.
     pub turn: Option<usize>,
     /// When it was done with the lock, by its own account.
     pub done: Time,

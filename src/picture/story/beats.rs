@@ -40,7 +40,7 @@ pub fn beats(run: &Run) -> Vec<Beat> {
 fn staged(beat: Beat, meaning: &Meaning, setup: &Setup) -> Beat {
     match *meaning {
         Meaning::Lock(_, LockMoment::Renewed(_)) => beat.minor(BeatKind::Client),
-        Meaning::Lock(_, LockMoment::Checked { is_right: false, .. })
+        Meaning::Lock(_, LockMoment::Checked { is_clock_right: false, .. })
         | Meaning::Work(_, WorkMoment::Read { .. })
         | Meaning::Turn(_, TurnMoment::HeldBack { .. } | TurnMoment::Prolonged { .. })
         | Meaning::Repeat(_) => beat.great(BeatKind::Client),

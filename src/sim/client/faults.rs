@@ -4,19 +4,73 @@ use super::{Client, Input, Phase};
 use crate::sim::clock::{ClientClock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::event::EventKind;
-use crate::sim::fault::Direction;
+use crate::sim::fault::{Direction, FaultKind};
 use crate::sim::node::Node;
 use crate::sim::service::LeaseClock;
 use crate::sim::time::Duration;
 
+/// What faults have left behind in a client.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct Condition {
+    /// How many pauses it is in at the same time.
+    pub pauses: u32,
+    /// What came in while it was paused.
+    pub(super) deferred: Vec<Input>,
+    /// How many hangs it is in at the same time.
+    pub hangs: u8,
+    /// Whether it was told to shut down.
+    pub is_stopping: bool,
+}
+
 impl Client {
+    /// A fault of its process begins, with this length if it has one.
+    pub fn begin_fault(&mut self, kind: FaultKind, length: Duration, context: &mut Context) {
+        match kind {
+            FaultKind::Pause => self.pause(length, context),
+            FaultKind::Crash => self.crash(context),
+            FaultKind::Hang => self.hang(context),
+            FaultKind::Stop => self.stop(context),
+            // These need the network or the service, so `world/faults.rs` begins and ends them.
+            FaultKind::Delay
+            | FaultKind::Partition
+            | FaultKind::Jump
+            | FaultKind::Restart
+            | FaultKind::Failover
+            | FaultKind::Lose
+            | FaultKind::Back
+            | FaultKind::Split
+            | FaultKind::Outage
+            | FaultKind::Revoke => {}
+        }
+    }
+
+    /// A fault of its process ends.
+    pub fn end_fault(&mut self, kind: FaultKind, context: &mut Context) {
+        match kind {
+            FaultKind::Pause => self.resume(context),
+            FaultKind::Hang => self.end_hang(context),
+            FaultKind::Crash
+            | FaultKind::Stop
+            | FaultKind::Delay
+            | FaultKind::Partition
+            | FaultKind::Jump
+            | FaultKind::Restart
+            | FaultKind::Failover
+            | FaultKind::Lose
+            | FaultKind::Back
+            | FaultKind::Split
+            | FaultKind::Outage
+            | FaultKind::Revoke => {}
+        }
+    }
+
     /// The client stops doing anything.
-    pub fn pause(&mut self, length: Duration, context: &mut Context) {
+    fn pause(&mut self, length: Duration, context: &mut Context) {
         if self.is_over() {
             return;
         }
-        self.pauses += 1;
-        if self.pauses > 1 {
+        self.condition.pauses += 1;
+        if self.condition.pauses > 1 {
             return;
         }
         context.emit(Node::Client(self.id), EventKind::Paused { length });
@@ -26,25 +80,25 @@ impl Client {
     }
 
     /// A pause is over. What came in meanwhile is handled in the order in which it came.
-    pub fn resume(&mut self, context: &mut Context) {
+    fn resume(&mut self, context: &mut Context) {
         if self.is_over() {
             return;
         }
-        self.pauses = self.pauses.saturating_sub(1);
-        if self.pauses > 0 {
+        self.condition.pauses = self.condition.pauses.saturating_sub(1);
+        if self.condition.pauses > 0 {
             return;
         }
         context.emit(Node::Client(self.id), EventKind::Woke);
         if let Phase::Suspended { left } = self.phase {
             self.work(left, context);
         }
-        for input in std::mem::take(&mut self.deferred) {
+        for input in std::mem::take(&mut self.condition.deferred) {
             self.take(input, context);
         }
     }
 
     /// The client dies. What it has sent is on its way and arrives.
-    pub fn crash(&mut self, context: &mut Context) {
+    fn crash(&mut self, context: &mut Context) {
         if !self.is_over() {
             context.emit(Node::Client(self.id), EventKind::Crashed);
             self.exit(context);
@@ -107,21 +161,21 @@ impl Client {
     }
 
     /// Its work stands still from now on.
-    pub fn hang(&mut self, context: &mut Context) {
-        self.hangs += 1;
+    fn hang(&mut self, context: &mut Context) {
+        self.condition.hangs += 1;
         if let Phase::Working { ends } = self.phase {
             self.work(ends.since(context.now), context);
         }
     }
 
     /// A hang is over.
-    pub fn end_hang(&mut self, context: &mut Context) {
-        self.hangs = self.hangs.saturating_sub(1);
+    fn end_hang(&mut self, context: &mut Context) {
+        self.condition.hangs = self.condition.hangs.saturating_sub(1);
         self.take(Input::HangOver, context);
     }
 
     pub(super) fn recover(&mut self, context: &mut Context) {
-        if let (Phase::Hung { left }, 0) = (self.phase, self.hangs) {
+        if let (Phase::Hung { left }, 0) = (self.phase, self.condition.hangs) {
             context.emit(Node::Client(self.id), EventKind::Recovered);
             self.work(left, context);
             self.stop_if_lease_over(context);
@@ -129,12 +183,12 @@ impl Client {
     }
 
     /// It is told to shut down. A frozen client handles that when it wakes up, as with a signal.
-    pub fn stop(&mut self, context: &mut Context) {
+    fn stop(&mut self, context: &mut Context) {
         self.take(Input::Stop, context);
     }
 
     pub(super) fn shut_down(&mut self, context: &mut Context) {
-        if std::mem::replace(&mut self.is_stopping, true) {
+        if std::mem::replace(&mut self.condition.is_stopping, true) {
             return;
         }
         let releases = self.protocol.options().releases_when_cancelled;

@@ -8,13 +8,13 @@ use super::clock::{ClientClock, LeaseEnd};
 use super::context::Context;
 use super::event::EventKind;
 use super::event_queue::Timer;
-use super::fault::Anchor;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
 use super::protocol::LockClient;
 use super::setup::{ClientSetup, Renewing, Setup};
 use super::time::{Duration, Time};
 use super::workload::{Occupation, Task, Workload};
+use faults::Condition;
 
 /// Something that a client has to react to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -80,6 +80,7 @@ struct Hold {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     id: ClientId,
+    /// Its own copy, so that a fault can change how it behaves from then on.
     setup: ClientSetup,
     workload: Workload,
     task: Task,
@@ -89,15 +90,7 @@ pub struct Client {
     clock: ClientClock,
     /// The version of the value that it read.
     base: Version,
-    /// How many pauses it is in at the same time.
-    pauses: u32,
-    /// What came in while it was paused.
-    deferred: Vec<Input>,
-
-    /// How many hangs it is in at the same time.
-    hangs: u8,
-    /// Whether it was told to shut down.
-    is_stopping: bool,
+    condition: Condition,
 
     /// How often it has decided to write.
     writes: u32,
@@ -120,10 +113,7 @@ impl Client {
             hold: None,
             clock: ClientClock::default(),
             base: Version::default(),
-            pauses: 0,
-            deferred: Vec::new(),
-            hangs: 0,
-            is_stopping: false,
+            condition: Condition::default(),
             writes: 0,
         }
     }
@@ -169,7 +159,7 @@ impl Client {
 
     /// Whether it waits for a lock without a queue, and so asks again and again.
     pub fn polls(&self) -> bool {
-        self.phase == Phase::Waiting && self.pauses == 0 && self.protocol.polls()
+        self.phase == Phase::Waiting && self.condition.pauses == 0 && self.protocol.polls()
     }
 
     /// Whether a request for a key is neither answered nor given up, or a connection is still open.
@@ -194,7 +184,7 @@ impl Client {
 
     /// Whether a pause has stopped the client in its work or has made something wait.
     pub fn is_held_back(&self) -> bool {
-        matches!(self.phase, Phase::Suspended { .. }) || !self.deferred.is_empty()
+        matches!(self.phase, Phase::Suspended { .. }) || !self.condition.deferred.is_empty()
     }
 
     /// A message has come in.
@@ -213,8 +203,8 @@ impl Client {
     fn take(&mut self, input: Input, context: &mut Context) {
         if self.is_over() {
             self.after_exit(input, context);
-        } else if self.pauses > 0 {
-            self.deferred.push(input);
+        } else if self.condition.pauses > 0 {
+            self.condition.deferred.push(input);
         } else {
             self.handle(input, context);
         }
@@ -283,8 +273,7 @@ impl Client {
             {
                 self.base = version;
                 context.emit(Node::Client(self.id), EventKind::Read { value, version });
-                self.work(self.setup.work, context);
-                context.reach(self.id, Anchor::Work);
+                self.work_in_full(context);
             }
             Input::Message { message: Message::WriteAnswer { accepted }, .. } => {
                 self.on_write_answer(Some(accepted), context);

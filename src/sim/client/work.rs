@@ -55,16 +55,20 @@ impl Client {
     /// An update begins with a read. A scheduled job reads nothing.
     pub(super) fn begin_work(&mut self, context: &mut Context) {
         if self.task.period().is_some() {
-            self.work(self.setup.work, context);
-            context.reach(self.id, Anchor::Work);
+            self.work_in_full(context);
         } else {
             self.phase = Phase::Reading;
             self.read(context);
         }
     }
 
+    pub(super) fn work_in_full(&mut self, context: &mut Context) {
+        self.work(self.setup.work, context);
+        context.reach(self.id, Anchor::Work);
+    }
+
     pub(super) fn work(&mut self, left: Duration, context: &mut Context) {
-        if self.hangs > 0 {
+        if self.condition.hangs > 0 {
             self.phase = Phase::Hung { left };
             context.faults.note(context.now);
             context.faults.extend_horizon(context.now);
@@ -103,7 +107,7 @@ impl Client {
     }
 
     pub(super) fn send_write(&mut self, context: &mut Context) {
-        if self.hangs > 0 {
+        if self.condition.hangs > 0 {
             return self.work(Duration::ZERO, context);
         }
         self.phase = Phase::Writing;
@@ -186,8 +190,8 @@ impl Client {
     /// The client has nothing left at the lock service.
     pub(super) fn on_released(&mut self, context: &mut Context) {
         match self.task.end_attempt(self.hold.is_some()) {
-            AfterRelease::AwaitPeriod if !self.is_stopping => self.phase = Phase::Idle,
-            AfterRelease::StartOver if !self.is_stopping => self.start_over(context),
+            AfterRelease::AwaitPeriod if !self.condition.is_stopping => self.phase = Phase::Idle,
+            AfterRelease::StartOver if !self.condition.is_stopping => self.start_over(context),
             AfterRelease::AwaitPeriod | AfterRelease::StartOver | AfterRelease::Finish => {
                 context.emit(Node::Client(self.id), EventKind::Finished);
                 self.phase = Phase::Done;

@@ -23,10 +23,7 @@ impl Actors<'_> {
             {
                 return;
             }
-            (FaultKind::Pause, Target::Client(id)) => self.client(id).pause(amount, context),
-            (FaultKind::Crash, Target::Client(id)) => self.client(id).crash(context),
-            (FaultKind::Hang, Target::Client(id)) => self.client(id).hang(context),
-            (FaultKind::Stop, Target::Client(id)) => self.client(id).stop(context),
+
             (FaultKind::Revoke, Target::Client(id)) => self.service.revoke(id, context),
             (FaultKind::Jump, Target::Client(id)) => {
                 self.set_client_clock(id, Direction::Ahead, amount, context)
@@ -80,23 +77,11 @@ impl Actors<'_> {
                     return self.begin_fault(failover, context);
                 }
             }
-            // The table rules out other targets. The kinds are listed, so that a new one is missed.
+            (_, Target::Client(id)) => self.client(id).begin_fault(kind, amount, context),
+            // The table rules out other targets.
             (
-                FaultKind::Pause
-                | FaultKind::Crash
-                | FaultKind::Delay
-                | FaultKind::Partition
-                | FaultKind::Jump
-                | FaultKind::Restart
-                | FaultKind::Failover
-                | FaultKind::Lose
-                | FaultKind::Back
-                | FaultKind::Split
-                | FaultKind::Outage
-                | FaultKind::Hang
-                | FaultKind::Stop
-                | FaultKind::Revoke,
                 _,
+                Target::Connection(..) | Target::Message(..) | Target::Server(_) | Target::Service,
             ) => return,
         }
         if let Some(length) = lasts {
@@ -106,8 +91,6 @@ impl Actors<'_> {
 
     fn end_fault(&mut self, kind: FaultKind, target: Target, context: &mut Context) {
         match (kind, target) {
-            (FaultKind::Pause, Target::Client(id)) => self.client(id).resume(context),
-            (FaultKind::Hang, Target::Client(id)) => self.client(id).end_hang(context),
             (FaultKind::Split, Target::Client(id)) => self.service.heal_split_brain(id, context),
             (FaultKind::Restart, Target::Server(server)) => self.service.restart(server, context),
             (FaultKind::Partition, Target::Connection(id, server)) => {
@@ -128,20 +111,10 @@ impl Actors<'_> {
                     self.retry_writes(context);
                 }
             }
+            (_, Target::Client(id)) => self.client(id).end_fault(kind, context),
             (
-                FaultKind::Pause
-                | FaultKind::Crash
-                | FaultKind::Delay
-                | FaultKind::Partition
-                | FaultKind::Jump
-                | FaultKind::Restart
-                | FaultKind::Lose
-                | FaultKind::Back
-                | FaultKind::Split
-                | FaultKind::Hang
-                | FaultKind::Stop
-                | FaultKind::Revoke,
                 _,
+                Target::Connection(..) | Target::Message(..) | Target::Server(_) | Target::Service,
             ) => {}
         }
     }

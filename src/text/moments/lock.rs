@@ -47,8 +47,8 @@ impl Narrator<'_> {
                 self.words.in_doubt.map_or_else(usual, |in_doubt| in_doubt(me)) + &in_all(times)
             }
             LockMoment::BackInTouch => format!("{me} is in touch with {service} again."),
-            LockMoment::Checked { is_right, .. } => {
-                let it = if is_right { "It" } else { "By its own clock it" };
+            LockMoment::Checked { is_clock_right, .. } => {
+                let it = if is_clock_right { "It" } else { "By its own clock it" };
                 format!("{me} looks at its lease just before it writes. {it} is still good.")
             }
             LockMoment::Lingers { until } if profile.keeps_hold() => {
@@ -110,7 +110,7 @@ impl Narrator<'_> {
         } else if renewed.is_gone {
             format!("{me} hears that its lease is renewed until {until}. But its lock is gone.")
         } else if self.setup.clients[me].renewing == Renewing::Never {
-            // Its session was kept alive while it waited, and is so once more.
+            // A client that never renews its lock still keeps its session alive while it waits.
             format!("{me} renews its lease of {lease}, as it did while it waited. {ends}")
         } else {
             format!("{me}’s lease of {lease} is renewed. {ends}{again}")
@@ -144,10 +144,10 @@ pub(super) fn caption(me: ClientId, moment: LockMoment) -> Option<String> {
         LockMoment::Renewed(Renewed { is_first: true, is_gone: false, more, .. }) => {
             format!("{me} renews its lease{}.", if more > 0 { " again and again" } else { "" })
         }
-        LockMoment::Checked { is_right: false, .. } => {
+        LockMoment::Checked { is_clock_right: false, .. } => {
             format!("{me} looks at its lease: still good, by a clock that is wrong.")
         }
-        LockMoment::Checked { is_in_vain: true, .. } => {
+        LockMoment::Checked { is_lost_before_write: true, .. } => {
             format!("{me} looks at its lease: still good.")
         }
         LockMoment::Lingers { .. } => format!("{me} is done, but does not release yet."),

@@ -2,16 +2,26 @@
 
 use std::mem::discriminant;
 
-use lock_simulator::analysis::moment::{FaultMoment, Meaning, Waking};
+use lock_simulator::analysis::moment::{
+    FaultMoment, Meaning, Moment, TurnMoment, Waking, WorkMoment,
+};
 use lock_simulator::analysis::{Run, moments};
 use lock_simulator::link::Query;
-use lock_simulator::sim::{EventKind, FaultKind, ServiceKind};
+use lock_simulator::sim::{Ended, EventKind, FaultKind, ServiceKind};
 use lock_simulator::text::{Voice, log, say};
 
 use crate::support::{any_setups, sample};
 
 fn run(link: &str) -> Run {
     Run::of(Query::parse(link).0.params)
+}
+
+/// The example of a kind of fault, with each service.
+fn runs_with(kind: FaultKind) -> Vec<Run> {
+    let link = |service| {
+        format!("service={service}&scenario=custom&work=3&faults={}", kind.rules().example)
+    };
+    ServiceKind::WORDS.iter().map(|service| run(&link(service))).collect()
 }
 
 #[test]
@@ -39,10 +49,7 @@ fn the_log_has_one_line_for_each_step() {
 #[test]
 fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
     for kind in FaultKind::ALL {
-        let link = |service| {
-            format!("service={service}&scenario=custom&work=3&faults={}", kind.rules().example)
-        };
-        let runs: Vec<Run> = ServiceKind::WORDS.iter().map(|service| run(&link(service))).collect();
+        let runs = runs_with(*kind);
         let told: Vec<_> = runs
             .iter()
             .flat_map(|run| {
@@ -58,5 +65,21 @@ fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
                 event.kind
             );
         }
+    }
+}
+
+#[test]
+fn each_kind_of_fault_shows_in_the_steps() {
+    let is_fault = |moment: Moment| match moment.meaning {
+        Meaning::Fault(..) | Meaning::Server(..) => true,
+        Meaning::Turn(_, TurnMoment::Ended(end)) => end.why == Ended::Revoked,
+        Meaning::Work(_, WorkMoment::Sent { is_slow, .. }) => is_slow,
+        _ => false,
+    };
+    for &kind in FaultKind::ALL {
+        assert!(
+            runs_with(kind).iter().flat_map(moments).any(is_fault),
+            "{kind:?} needs an event in src/sim/event.rs, and a moment in src/analysis/moment/fault.rs or server.rs"
+        );
     }
 }

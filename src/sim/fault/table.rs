@@ -1,10 +1,47 @@
 //! The one table of faults. Links, the editor, the search and the tests all read it.
 
-use super::fault::{Extent, Fault, FaultKind, Route, Start, Target};
-use super::node::{ClientId, ServerId};
-use super::service::{Failover, LeaseClock, Profile};
-use super::setup::{Setup, Vigilance};
-use super::time::Duration;
+use super::{Extent, Fault, Route, Start, Target};
+use crate::sim::node::{ClientId, ServerId};
+use crate::sim::service::{Failover, LeaseClock, Profile};
+use crate::sim::setup::{Setup, Vigilance};
+use crate::sim::time::Duration;
+
+crate::sim::choice::choices! {
+    /// What can go wrong. [`FaultKind::rules`] has a row for each.
+    FaultKind {
+        /// A client does nothing at all for a while: a garbage collection, a suspended machine.
+        Pause = "pause",
+        /// A client dies and does not come back.
+        Crash = "crash",
+        /// The next message on a route takes longer.
+        Delay = "delay",
+        /// A client and a lock server cannot talk, in either direction.
+        Partition = "cut",
+        /// The wall clock of a client or of a lock server is set ahead.
+        Jump = "jump",
+        /// A server that holds keys dies. If it comes back, it has lost its memory.
+        Restart = "restart",
+        /// The lock service loses its leader or its primary, and another takes its place.
+        Failover = "failover",
+        /// The next message on a route never arrives.
+        Lose = "lose",
+        /// The wall clock of a client is set back.
+        Back = "back",
+        /// A failover after which one client still talks to the old server. A leader without the
+        /// others can do nothing for it. A primary of Redis goes on as before.
+        Split = "split",
+        /// The lock service answers nobody, and forgets nothing. A service with a leader has lost
+        /// its quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
+        Outage = "outage",
+        /// A client's work stands still, and its library goes on renewing. A client that is not at
+        /// work hangs as soon as it is.
+        Hang = "hang",
+        /// A client is shut down in good order, and does not come back.
+        Stop = "stop",
+        /// A client's session is killed, or its key is deleted. Nobody tells it.
+        Revoke = "revoke",
+    }
+}
 
 /// A row of the table of faults.
 #[derive(Clone, Copy, Debug)]
@@ -24,7 +61,7 @@ pub struct FaultRules {
     applies: fn(&Profile) -> bool,
     /// Whether a search tries it on a target.
     is_tried: fn(&Setup, Target) -> bool,
-    pub(super) timing: Timing,
+    pub(in crate::sim) timing: Timing,
 }
 
 /// The variants of [`Target`], without their values.
@@ -68,7 +105,7 @@ pub enum Frequency {
 
 /// What a fault has to meet to have an effect. Between two such events, all starts are alike.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Timing {
+pub(in crate::sim) enum Timing {
     /// Every start is a run of its own. This is never wrong, only slower to search.
     Any,
     /// It holds back what the client would do next.
