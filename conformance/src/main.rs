@@ -30,6 +30,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Parser, Subcommand};
+use lock_simulator::analysis::Run;
 use lock_simulator::conformance::{Results, Tally};
 use lock_simulator::link::Query;
 use lock_simulator::text;
@@ -150,7 +151,7 @@ async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<Results> {
     let mut versions = BTreeMap::new();
     for service in cells::services() {
         let version = servers::version(&sandbox, service).await?;
-        println!("{} {version}", words::service_name(service));
+        println!("{} {version}", text::service_name(service));
         versions.insert(service.word().to_owned(), version);
     }
     let points = claims::try_all(&sandbox, &versions, "").await?;
@@ -182,7 +183,7 @@ async fn one(query: &str) -> Result<()> {
         Ok(Shared::new(servers.into()))
     };
     let observed = run::run(&sandbox, params, "lock", servers).await?;
-    println!("{}", log_text(&Run::from_trace(params, observed.trace.clone())).trim_end());
+    println!("{}", text::log_text(&Run::from_trace(params, observed.trace.clone())).trim_end());
     let complaints = compare::compare(&compare::model(params), &observed).complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));
@@ -211,7 +212,7 @@ mod tests {
             assert_eq!(kept.query, cell.query().print());
             assert_eq!(
                 (kept.stored.as_str(), kept.headline.as_str()),
-                (words::stored_name(outcome.stored).as_str(), outcome.class().word()),
+                (text::stored_name(outcome.stored).as_str(), outcome.class().word()),
                 "{}",
                 kept.query
             );

@@ -106,8 +106,11 @@ impl Player {
 
     fn next_frame(self, until: f64, last: f64, started: u32) {
         request_animation_frame(move || {
-            let is_current = self.started.try_get_value() == Some(started);
-            let Some(after) = self.now.get_untracked().after.filter(|_| is_current) else {
+            // A figure beside a text can be removed while it plays, and its signals with it.
+            if self.started.try_get_value() != Some(started) {
+                return;
+            }
+            let Some(after) = self.now.get_untracked().after else {
                 return;
             };
             let now = browser::now();

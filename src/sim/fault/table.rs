@@ -221,7 +221,7 @@ impl FaultKind {
             FaultKind::Hang => {
                 FaultRules { frequency: AgainstProgress, ..lasting_or_permanent("hang:A:1") }
             }
-            FaultKind::Stop => FaultRules { frequency: AgainstProgress, ..permanent("stop:A:6") },
+            FaultKind::Stop => FaultRules { frequency: AgainstProgress, ..permanent("stop:A:2") },
             FaultKind::Revoke => permanent("revoke:A:3"),
         }
     }
