@@ -151,13 +151,6 @@ pub fn capital(words: &str) -> String {
     })
 }
 
-/// A clause as the beginning of a sentence. A service that spells its name with a small letter keeps
-/// it.
-pub fn sentence_case(clause: &str) -> String {
-    let is_name = ServiceKind::ALL.iter().any(|&it| clause.starts_with(service_name(it)));
-    if is_name { clause.into() } else { capital(clause) }
-}
-
 /// How much too early a lease can end by a clock that runs too fast until it has gained `by`, with
 /// its unit.
 pub fn too_early(lease: Duration, rate: Ppm, by: Duration) -> String {

@@ -8,7 +8,7 @@ use crate::link::schema::name;
 use crate::link::{JobOfA, Key, Params, Renewal};
 use crate::sim::{Fault, FaultKind, Setup, Target};
 use crate::text::faults::{Tense, fault_clause, message_name};
-use crate::text::names::{list, service_name};
+use crate::text::names::{capital, list, service_name};
 use crate::text::phrases::{number, seconds, times};
 
 /// Some causes as one clause in the past tense.
@@ -23,6 +23,16 @@ pub fn clauses(Blame { struck, masked }: &Blame, params: &Params) -> String {
         "{struck} (or else the fault {} would have done it)",
         counted(masked.iter().map(kind_and_place).collect())
     )
+}
+
+/// The same as the beginning of a sentence. A service keeps the spelling of its name, as etcd does.
+pub fn opening(blame: &Blame, params: &Params) -> String {
+    let begins_with_service = matches!(
+    blame.struck.first(),
+    Some(Culprit::Fault(fault, _)) if fault.target == Target::Service || fault.kind == FaultKind::Split
+    );
+    let clauses = clauses(blame, params);
+    if begins_with_service { clauses } else { capital(&clauses) }
 }
 
 /// A list in which what is said several times in a row is counted.

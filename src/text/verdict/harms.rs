@@ -1,13 +1,13 @@
 //! Title and reason for each harm. A sentence that follows the causes begins with a space.
 
-use super::causes::{careless_renewal, clauses};
+use super::causes::{careless_renewal, opening};
 use super::data_of;
 use crate::analysis::Run;
 use crate::analysis::explanation::{Case, Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 use crate::analysis::run::Turn;
 use crate::sim::{Ended, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
-use crate::text::names::{capital, clients, sentence_case, service_name};
+use crate::text::names::{capital, clients, service_name};
 use crate::text::phrases::{about, never_get_the_lock, number, seconds, times};
 
 /// What happened, without a full stop.
@@ -90,7 +90,7 @@ pub fn reason(run: &Run, case: &Case) -> String {
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
     };
-    format!("{}{lease}.{how}", sentence_case(&clauses(&case.blame, &run.params)))
+    format!("{}{lease}.{how}", opening(&case.blame, &run.params))
 }
 
 /// What a leader achieved by giving up. Empty for any other harm.
