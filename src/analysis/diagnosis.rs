@@ -186,19 +186,21 @@ pub fn suspects(params: &Params) -> Vec<Cause> {
     // These say which run it is. Another value makes another run, and not a mended one.
     let fixed = [&SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
-    let likely = [&JOB, &WORK, &RENEW, &LATENCY, &LEASE];
+    let likely = [&JOB, &WORK, &RENEW, &LATENCY];
+    // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.
+    let last = [&LEASE];
     let query = Query::from(params.as_custom());
     let others = KEYS
         .iter()
         .copied()
-        .filter(|key| ![&fixed[..], &bugs, &likely].iter().any(|keys| keys.contains(key)));
+        .filter(|key| ![&fixed[..], &bugs, &likely, &last].iter().any(|keys| keys.contains(key)));
     let is_changed =
         |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
     let mut faults = params.setup().faults.to_vec();
     faults.sort_by_key(|fault| fault.length());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
-        .chain(likely.into_iter().chain(others).filter(is_changed).map(Cause::Setting))
+        .chain(likely.into_iter().chain(others).chain(last).filter(is_changed).map(Cause::Setting))
         .collect()
 }
 

@@ -217,12 +217,14 @@ impl Params {
         match self.scenario {
             Scenario::CheckPause => JobOfA::Checks,
             Scenario::Overrun => JobOfA::Works,
-            Scenario::Partition => JobOfA::Renews,
+            // One update would be over before the cut could matter.
+            Scenario::Partition if !self.workload.repeats() => JobOfA::Renews,
             Scenario::Custom => self.job,
             Scenario::Normal
             | Scenario::Pause
             | Scenario::Delay
             | Scenario::Crash
+            | Scenario::Partition
             | Scenario::ClockJump
             | Scenario::Failover
             | Scenario::Outage
@@ -265,7 +267,8 @@ impl Params {
 
     /// Whether `pause` can stand for the longest freeze of a client.
     pub fn is_pause_freeze(&self) -> bool {
-        !self.is_pause_work() && !matches!(self.scenario, Scenario::Outage | Scenario::Late)
+        !self.is_pause_work()
+            && !matches!(self.scenario, Scenario::Outage | Scenario::Late | Scenario::Partition)
     }
 
     /// Whether `pause` is the length of A's work.

@@ -181,6 +181,29 @@ impl Setup {
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
+    /// Whether a holder can outlast its lease without any fault. Whether that does harm may then
+    /// differ from one time to the next, since work, renewals and ticks drift against each other.
+    pub(super) fn can_lapse(&self) -> bool {
+        let (profile, round_trip) = (self.profile(), self.longest_trip() * 2);
+        let renewal = round_trip
+            + match profile.is_timed_by_waiters() {
+                true => self.renewal_interval() + round_trip,
+                false => self.renewal_interval().max(round_trip),
+            };
+        let longest_silence = |client: &ClientSetup| {
+            let turn = client.work + self.workload.hold() + round_trip * 3;
+            match client.renewing {
+                Renewing::Always if self.workload.kind().keeps_lock() => renewal,
+                Renewing::Always => renewal.min(turn),
+                Renewing::UntilWrite | Renewing::Never => turn,
+            }
+        };
+        let lease = profile.granted_lease.finite();
+        lease.is_some_and(|lease| {
+            self.clients.iter().any(|it| longest_silence(it) + profile.drift_allowance() > lease)
+        })
+    }
+
     /// Whether the seed makes a difference.
     pub fn is_random(&self) -> bool {
         self.profile().is_random || !self.jitter.is_zero()

@@ -32,6 +32,8 @@ pub use injection::{Activity, InjectionPoint, Onset};
 struct Constants {
     setup: Setup,
     profile: Profile,
+    /// See [`Setup::can_lapse`].
+    can_lapse: bool,
 }
 
 /// The actors of a run and what lies between them.
@@ -69,7 +71,7 @@ impl World {
         };
         let (options, hold) = (setup.lock_options(ClientId::A), setup.workload.hold());
         let mut world = World {
-            constants: Arc::new(Constants { setup, profile }),
+            constants: Arc::new(Constants { setup, profile, can_lapse: setup.can_lapse() }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
             faults: Faults::new(&setup.faults, profile.finite_lease() + round, setup.last_start()),
@@ -135,6 +137,9 @@ impl World {
                 });
             }
         }
+        if let Progress::Cron(schedule) = &mut self.progress {
+            schedule.watch(self.service.holder());
+        }
         true
     }
 
@@ -146,19 +151,16 @@ impl World {
         &self.constants.profile
     }
 
-    /// Whether it is decided that no more periods begin. A fault in the link would have put that
-    /// off, so a search cannot add one any more.
-    pub fn is_closing(&self) -> bool {
-        self.progress.schedule().is_some_and(|schedule| schedule.is_closed)
-    }
-
     fn begin_period(&mut self, period: Period, observer: &mut dyn Observer) {
-        let Some((schedule, every)) = self.progress.schedule().zip(self.setup().workload.period())
-        else {
+        let period_length = self.setup().workload.period();
+        let (Progress::Cron(schedule), Some(every)) = (&mut self.progress, period_length) else {
             return;
         };
-        self.progress = Progress::Cron(schedule.advanced(period, self.now, self));
-        if self.is_closing() {
+        // The schedule looks at the world, so it cannot be a part of it meanwhile.
+        let mut schedule = std::mem::take(schedule);
+        schedule.advance(period, self.now, self);
+        self.progress = Progress::Cron(schedule);
+        if self.is_over() {
             return;
         }
         self.with(observer, |actors, context| {

@@ -34,8 +34,8 @@ pub use names::{
     server_name, service_name, stored_name, unbroken, why_unavailable, workload_name,
 };
 pub use phrases::{
-    about, before_length, besides_work, carried, check, happens, lines, never_get_the_lock, number,
-    owners, seconds, sentence, then, times, workload_clause,
+    about, before_length, besides_work, carried, check, granted, happens, implied, is_on_lease,
+    lines, never_get_the_lock, number, owners, seconds, sentence, then, times, workload_clause,
 };
 pub use services::service_words;
 pub use status::status;

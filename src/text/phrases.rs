@@ -2,8 +2,8 @@
 
 use super::names::{MOST_IN_SECONDS, clients, exact, list, receiver_name, service_name, unbroken};
 use crate::analysis::Run;
-use crate::link::schema::PAUSE;
-use crate::link::{Params, Scenario};
+use crate::link::schema::{LAG, PAUSE};
+use crate::link::{JobOfA, Params, Renewal, Scenario};
 use crate::sim::{
     ClientId, Duration, Extent, Fault, FaultKind, Policy, Setup, Target, WorkloadKind, Write,
 };
@@ -195,7 +195,45 @@ pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
     }
 }
 
-/// A run in one sentence, as it stands above its picture.
+/// Whether what happens is a length of A’s that readers compare with the lease. Only then one
+/// sentence has both: "A freezes for 8 s on a lease of 5 s".
+pub fn is_on_lease(params: &Params) -> bool {
+    let is_of_others = matches!(params.scenario, Scenario::Outage | Scenario::Late);
+    params.profile().expires() && (PAUSE.matters)(params) && !is_of_others
+}
+
+/// The lease that the service grants, in brackets after a space, if it is not the one asked for.
+pub fn granted(params: &Params) -> String {
+    let (profile, service) = (params.profile(), service_name(params.service));
+    match !profile.has_lease() || profile.granted_lease == params.lease {
+        true => String::new(),
+        false => format!(" ({service} makes it {})", seconds(profile.granted_lease)),
+    }
+}
+
+/// What a scenario changes besides its fault, and what no control shows of A’s job. Each sentence
+/// begins with a space.
+pub fn implied(params: &Params) -> String {
+    let (custom, setup) = (params.as_custom(), params.setup());
+    let must_renew = params.renewal() == Renewal::Off && params.has_renewals();
+    let job = match (custom.job, params.scenario == Scenario::Custom, must_renew) {
+        (JobOfA::Renews, false, true) => " A works for as long, and tries to renew.",
+        (JobOfA::Renews, false, false) => " A works for as long.",
+        (JobOfA::Renews, true, true) => " A renews its lease.",
+        (JobOfA::Checks, true, _) => " A looks at its lease before it writes.",
+        (JobOfA::Renews | JobOfA::Checks | JobOfA::Works | JobOfA::Same, ..) => "",
+    };
+    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at the write.".into());
+    let lag = (custom.lag != params.lag && (LAG.matters)(params))
+        .then(|| format!(" The replica is {} behind.", seconds(custom.lag)));
+    let cuts = setup.faults.iter().filter(|it| matches!(it.target, Target::Connection(_, Some(_))));
+    let (cuts, all) = (cuts.count(), usize::from(setup.servers()));
+    let reach = (cuts > 0 && params.scenario != Scenario::Custom)
+        .then(|| format!(" A reaches only {} of {} servers.", number(all - cuts), number(all)));
+    [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
+}
+
+/// A run in a few sentences, as they stand above its picture.
 pub fn sentence(run: &Run) -> String {
     let params = &run.params;
     let (service, what) = (service_name(params.service), happens(params.scenario, params));
@@ -205,18 +243,21 @@ pub fn sentence(run: &Run) -> String {
         }
         false => String::new(),
     };
-    let (lease, check) = (seconds(run.setup().granted_lease()), check(params.storage));
-    let lease = if params.profile().has_lease() {
-        format!(" on a lease of {lease}")
-    } else {
-        String::new()
+    let lease = match (params.profile().has_lease(), params.lease.finite().map(seconds)) {
+        (false, _) => String::new(),
+        (true, None) => ". The lock never expires".into(),
+        (true, Some(lease)) if is_on_lease(params) => format!(" on a lease of {lease}"),
+        (true, Some(lease)) => format!(". The lease is {lease}"),
     };
     let every = if params.workload.is_scheduled() { seconds(params.every) } else { String::new() };
     let workload =
         workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
     format!(
-        "With {service}, {workload}{what}{length}{lease}. The {} {check}.",
-        receiver_name(params.workload)
+        "With {service}, {workload}{what}{length}{lease}{}. The {} {}.{}",
+        granted(params),
+        receiver_name(params.workload),
+        check(params.storage),
+        implied(params)
     )
 }
 

@@ -34,12 +34,13 @@ pub enum Evidence {
     },
     /// For [`Property::MissedJob`].
     Missed {
-        /// The length of the longest row of periods without a job.
-        gap: Duration,
+        /// The most periods in a row without a job.
+        row: usize,
         /// The turn that stood in their way, if it ever ended.
         blocker: Option<Turn>,
-        /// Whether that turn outlasts the periods of the run. Their count is then too low.
-        outlasts_run: bool,
+
+        /// Whether the job of that turn was done.
+        is_blocker_done: bool,
         /// Whether a connection of the pool keeps the lock in the end.
         stays_in_pool: bool,
     },
@@ -142,15 +143,15 @@ impl Evidence {
                 free_lock: free_lock(run),
             },
             Property::MissedJob => {
-                let (blocker, every) = (blocker(run).copied(), run.params.every);
-                let next_due = run.jobs.last().map(|job| job.due + every);
+                let blocker = blocker(run).copied();
+                let is_done =
+                    |turn: Turn| run.client_at(turn.client, turn.span.from).sent.is_some();
+
                 Evidence::Missed {
                     stays_in_pool: stranded(run) == Some(Stranded::InPool),
-                    gap: every * run.longest_miss().len() as u64,
+                    row: run.longest_miss().len(),
+                    is_blocker_done: blocker.is_some_and(is_done),
                     blocker,
-                    outlasts_run: blocker
-                        .zip(next_due)
-                        .is_some_and(|(it, due)| it.span.contains(due)),
                 }
             }
             Property::Stepdown => {

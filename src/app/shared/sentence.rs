@@ -9,8 +9,8 @@ use crate::link::presets::{Entry, with_service};
 use crate::link::{Key, Params, Query, policies, schema};
 use crate::sim::{Policy, ServiceKind, WorkloadKind};
 use crate::text::{
-    before_length, besides_work, happens, policy_name, receiver_name, seconds, service_name, then,
-    why_unavailable, workload_clause, workload_name,
+    before_length, besides_work, granted, happens, implied, is_on_lease, policy_name,
+    receiver_name, service_name, then, why_unavailable, workload_clause, workload_name,
 };
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
@@ -42,6 +42,7 @@ fn Short(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params) + "."}
+            {move || implied(&page.query.get().params.settled())}
         </p>
     }
 }
@@ -56,23 +57,23 @@ fn Whole(page: Page) -> impl IntoView {
     };
     let workload = Memo::new(move |_| page.query.get().params.workload);
     // A line can break after a list, so the full stop has to be tied to it.
-    let ends_with_scenario = move || {
-        let params = page.query.get().params;
-        !has_length() && !params.profile().has_lease() && besides_work(&params).is_empty()
+    let is_on_lease = Memo::new(move |_| is_on_lease(&page.query.get().params));
+    let ends_with_scenario =
+        move || !has_length() && besides_work(&page.query.get().params).is_empty();
+    let before_lease = move || match is_on_lease.get() {
+        true => " on a ",
+        false if ends_with_scenario() => " The ",
+        false => ". The ",
     };
-    // Some services round it.
-    let granted = move || {
+    let after_lease = move || {
         let params = page.query.get().params.settled();
-        let granted = params.setup().granted_lease();
-        let receiver = receiver_name(params.workload);
-        match !params.profile().has_lease() || granted == page.query.get().params.lease {
-            true if ends_with_scenario() => format!(" The {receiver} "),
-            true => format!(". The {receiver} "),
-            false => {
-                let service = service_name(params.service);
-                format!(" ({service} makes it {}). The {receiver} ", seconds(granted))
-            }
-        }
+        let has_stop = ends_with_scenario() && !params.profile().has_lease();
+        format!(
+            "{}{} The {} ",
+            granted(&params),
+            if has_stop { "" } else { "." },
+            receiver_name(params.workload)
+        )
     };
     view! {
         <p class="tale" class:scheduled=move || workload.get().is_scheduled()>
@@ -86,18 +87,19 @@ fn Whole(page: Page) -> impl IntoView {
             </span>
             {move || besides_work(&page.query.get().params)}
             <span hidden=move || !page.query.get().params.profile().has_lease()>
-                " on a "
+                {before_lease}
                 <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
-                " of "
+                {move || if is_on_lease.get() { " of " } else { " is " }}
                 <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             </span>
-            {granted}
+            {after_lease}
             <span class="w">
                 "checks " <Choice page key=&schema::STORAGE label="What the storage checks" words=checks /> "."
             </span>
             <span hidden=move || !reads_show()>
                 " Reads " <Choice page key=&schema::MARK label="Whether reads show the token" words=reads /> "."
             </span>
+            {move || implied(&page.query.get().params.settled())}
         </p>
         <p id="lease-term" popover class="termbox">
             <b>"Lease: "</b>

@@ -16,20 +16,22 @@ use crate::sim::workload::{AfterRelease, Task};
 const RESTART_DELAY: Duration = Duration::from_millis(500);
 
 impl Client {
+    /// Whether its last write is answered, and the work for the next one has not begun.
+    pub fn is_between_updates(&self) -> bool {
+        self.phase == Phase::Reading
+    }
+
     /// Whether it leads, and has written and renewed since the last fault.
     pub fn is_established(&self, last_fault: Time) -> bool {
-        self.phase == Phase::Reading
-            && self.hold.is_some_and(|hold| {
-                if let Some(is_checked) = self.protocol.was_checked_since(last_fault) {
-                    return self.task.has_proved_itself(is_checked, false);
-                }
-                let LockOptions { lease, interval, .. } = *self.protocol.options();
-                let is_renewed = hold.until >= last_fault.max(hold.since + interval / 2) + lease;
-                self.task.has_proved_itself(
-                    is_renewed,
-                    hold.since >= last_fault && interval <= lease / 2,
-                )
-            })
+        self.hold.is_some_and(|hold| {
+            if let Some(is_checked) = self.protocol.was_checked_since(last_fault) {
+                return self.task.has_proved_itself(is_checked, false);
+            }
+            let LockOptions { lease, interval, .. } = *self.protocol.options();
+            let is_renewed = hold.until >= last_fault.max(hold.since + interval / 2) + lease;
+            self.task
+                .has_proved_itself(is_renewed, hold.since >= last_fault && interval <= lease / 2)
+        })
     }
 
     /// Its timer for the scheduled job has fired.

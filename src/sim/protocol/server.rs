@@ -131,6 +131,15 @@ impl LockService {
         }
     }
 
+    /// Whether an old primary lives on.
+    pub fn is_split(&self) -> bool {
+        match self {
+            LockService::Sessions(_) | LockService::Record(_) => false,
+            LockService::Keys(keys) => keys.is_split(),
+            LockService::Connections(server) => server.is_split(),
+        }
+    }
+
     /// The old primary that lived on for a client is gone.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         match self {

@@ -221,7 +221,7 @@ impl Task {
 }
 
 /// The state of the workload in a whole run.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Progress {
     Update,
     Cron(Schedule),
@@ -238,7 +238,7 @@ impl Progress {
     }
 
     /// The periods of a scheduled job.
-    pub fn schedule(self) -> Option<Schedule> {
+    pub fn schedule(&self) -> Option<&Schedule> {
         if let Progress::Cron(schedule) = self { Some(schedule) } else { None }
     }
 
@@ -246,7 +246,7 @@ impl Progress {
     pub fn is_over(&self, run: &impl Situation) -> bool {
         match self {
             Progress::Update => update::is_over(run),
-            Progress::Cron(schedule) => schedule.is_over(run),
+            Progress::Cron(schedule) => schedule.is_over(),
             Progress::Leader => leader::is_over(run),
         }
     }

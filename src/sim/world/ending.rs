@@ -3,6 +3,7 @@
 use super::World;
 use crate::sim::client::Client;
 use crate::sim::event_queue::{Scheduled, Timer};
+use crate::sim::message::{Envelope, Message};
 use crate::sim::node::{ClientId, Period, ServerId};
 use crate::sim::outcome::{Ending, RunEnd};
 use crate::sim::protocol::Protocol;
@@ -20,11 +21,12 @@ impl World {
     /// How the run ends, if it ends now.
     pub fn end(&self) -> RunEnd {
         let ending = self.progress.ending(self);
+        let last = self.progress.schedule().and_then(|schedule| schedule.period);
         RunEnd {
             at: self.now,
             ending,
             requeues: self.setup().workload.kind().repeats(),
-            open_period: self.open_period(ending),
+            open_period: self.open_period().or(last.map(Period::next)),
             waiting: self.those(&[Waiting]).filter(|_| ending == Ending::Deadlock).collect(),
             guarantee: self.setup().guarantee(),
             unfinished: self.those(&[Working, Hung, Releasing]).collect(),
@@ -35,21 +37,28 @@ impl World {
         self.steps >= MOST_STEPS || self.progress.is_over(self)
     }
 
-    /// The first period whose job somebody may still do.
-    fn open_period(&self, ending: Ending) -> Option<Period> {
-        let last = self.progress.schedule()?.period?;
-        match ending {
-            Ending::Complete | Ending::Deadlock => Some(last.next()),
-            Ending::CutShort => {
-                self.clients.iter().filter(|it| !it.is_over()).map(|it| it.period()).min().flatten()
-            }
-        }
-    }
-
     pub(super) fn those(&self, occupations: &[Occupation]) -> impl Iterator<Item = ClientId> {
         self.setup()
             .client_ids()
             .filter(|id| occupations.contains(&self.clients[id.index()].occupation()))
+    }
+
+    /// Whether every lease from the time of the last fault has ended or was renewed since.
+    fn has_outlasted_faults(&self) -> bool {
+        self.faults.last.is_none_or(|last| {
+            let setup = self.setup();
+            self.now
+                >= last
+                    + self.profile().finite_lease()
+                    + setup.handover()
+                    + setup.longest_trip() * 4
+                    + SLACK
+        })
+    }
+
+    /// Whether no client with one of these occupations could get even a free lock.
+    fn are_locked_out(&self, occupations: &[Occupation]) -> bool {
+        self.those(occupations).all(|id| self.is_locked_out(id))
     }
 
     /// Whether the lock stays for ever with a client that does not work, unless a fault comes.
@@ -106,10 +115,6 @@ impl Situation for World {
         self.clients.iter().filter(|client| client.occupation() == occupation).count()
     }
 
-    fn are_locked_out(&self, occupations: &[Occupation]) -> bool {
-        self.those(occupations).all(|id| self.is_locked_out(id))
-    }
-
     fn is_quiet(&self) -> bool {
         self.network.is_quiet() && !self.storage.is_waiting()
     }
@@ -131,22 +136,31 @@ impl Situation for World {
             })
     }
 
-    fn has_pending_job(&self) -> bool {
-        self.event_queue
-            .time_of(|what| matches!(what, Scheduled::ClientTimer(_, Timer::Due(_))))
-            .is_some()
+    fn running_jobs(&self) -> [Option<Period>; ClientId::MOST] {
+        let mut jobs = [None; ClientId::MOST];
+        for (id, client) in self.setup().client_ids().zip(&self.clients) {
+            jobs[id.index()] = client.period().filter(|_| match client.occupation() {
+                Waiting | Working => true,
+                Releasing => !self.is_locked_out(id),
+                Hung => self.has_pending_fault(),
+                Idle | Over => false,
+            });
+        }
+        jobs
     }
 
-    fn has_outlasted_faults(&self) -> bool {
-        self.faults.last.is_none_or(|last| {
-            let setup = self.setup();
-            self.now
-                >= last
-                    + self.profile().finite_lease()
-                    + setup.handover()
-                    + setup.longest_trip() * 4
-                    + SLACK
-        })
+    fn pending_timers(&self) -> usize {
+        let is_timer = |what: &Scheduled| matches!(what, Scheduled::ClientTimer(_, Timer::Due(_)));
+        self.event_queue.iter().filter(|(_, what)| is_timer(what)).count()
+    }
+
+    fn open_period(&self) -> Option<Period> {
+        let pending = self.event_queue.iter().filter_map(|(_, what)| match *what {
+            Scheduled::ClientTimer(_, Timer::Due(period)) => Some(period),
+            Scheduled::Arrives(Envelope { message: Message::Write(write), .. }) => write.period,
+            _ => None,
+        });
+        pending.chain(self.running_jobs().into_iter().flatten()).min()
     }
 
     fn is_lock_free(&self) -> bool {
@@ -154,12 +168,29 @@ impl Situation for World {
     }
 
     fn is_lock_shared(&self) -> bool {
+        self.profile().is_pooled() || self.service.is_split()
+    }
+
+    fn is_lock_pooled(&self) -> bool {
         self.profile().is_pooled()
+    }
+
+    fn phase(&self) -> Duration {
+        let cycle = self.profile().cycle;
+        match cycle.is_zero() || !self.constants.can_lapse {
+            true => Duration::ZERO,
+            false => Duration::from_micros(self.now.as_micros() % cycle.as_micros()),
+        }
     }
 
     fn has_proven_holder(&self) -> bool {
         let last_fault = self.faults.last.unwrap_or_default();
-        self.service.holder().is_some_and(|id| self.clients[id.index()].is_established(last_fault))
+        let is_established = |id: ClientId| self.clients[id.index()].is_established(last_fault);
+        !self.constants.can_lapse
+            && self.service.holder().is_some_and(|id| self.clients[id.index()].is_between_updates() && is_established(id))
+            && self.those(&[Working]).all(is_established)
+            // Each of two primaries ends the leases that were renewed only at the other one.
+            && (!self.service.is_split() || self.has_outlasted_faults())
     }
 
     fn is_at_standstill(&self) -> bool {

@@ -126,7 +126,7 @@ impl Actors<'_> {
         by: Duration,
         context: &mut Context,
     ) {
-        let Constants { setup, profile } = self.constants;
+        let Constants { setup, profile, .. } = self.constants;
         if let Some(clock) =
             self.client(id).set_clock(to, by, setup.slew, profile.client_clock, context)
         {

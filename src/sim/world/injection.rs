@@ -139,7 +139,6 @@ impl World {
     pub fn onset(&self, fault: &Fault, here: InjectionPoint, since: Activity) -> Onset {
         let timing = fault.kind.rules().timing;
         match here {
-            _ if self.is_closing() => Onset::Impossible,
             InjectionPoint::Write { client, is_first } => {
                 let stops_writer = matches!(timing, Timing::Freeze | Timing::Death)
                     && fault.target == Target::Client(client);

@@ -28,10 +28,13 @@ pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
         }
         Evidence::LateWrite(_) => format!("{who} wrote late"),
         Evidence::Duplicate { times: count, .. } => format!("The e-mail is sent {}", times(count)),
-        Evidence::Missed { blocker: Some(turn), outlasts_run: true, .. } => {
+
+        Evidence::Missed { blocker: Some(turn), is_blocker_done: true, .. } => {
             format!("No other job starts for {}", about(turn.span.length()))
         }
-        Evidence::Missed { gap, .. } => format!("The job did not run for {}", seconds(gap)),
+        Evidence::Missed { row, .. } => {
+            format!("The job did not run for {}", seconds(run.params.every * row as u64))
+        }
         Evidence::Stepdown { were_healthy: false, .. } => {
             format!("{who} gave up before the lock was lost")
         }
@@ -83,7 +86,9 @@ pub fn reason(run: &Run, case: &Case) -> String {
         Evidence::Duplicate { free_lock, .. } => {
             free_lock.map(|it| duplicate(it, run.setup())).unwrap_or_default()
         }
-        Evidence::Missed { blocker, outlasts_run, .. } => missed(run, blocker, outlasts_run),
+        Evidence::Missed { blocker, row, is_blocker_done, .. } => {
+            missed(run, blocker.filter(|_| !is_blocker_done), row)
+        }
         Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
             Some(client) => format!(" {client} lost its place in the queue."),
             None => why.map(stranded).unwrap_or_default(),
@@ -171,15 +176,16 @@ fn duplicate(
     format!(" {how}, and {second} found it free.{tokens}")
 }
 
-fn missed(run: &Run, blocker: Option<Turn>, outlasts_run: bool) -> String {
+fn missed(run: &Run, blocker: Option<Turn>, row: usize) -> String {
     let blocker = blocker
         .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
     let delay =
         run.held_back.first().map(|it| format!(" The lock-delay added {}.", about(it.length())));
-    let count = match run.trace.outcome.missed {
-        _ if outlasts_run => "Every job that is due meanwhile is".into(),
+    let count = match row {
         1 => "One job was".into(),
-        many => format!("{} jobs were", capital(&number(many as usize))),
+        many => format!("{} jobs in a row were", capital(&number(many))),
     };
-    format!("{}{} {count} missed.", blocker.unwrap_or_default(), delay.unwrap_or_default())
+    // How often that recurs depends on the length of the run.
+    let again = if run.trace.outcome.missed as usize > row { ", and others too" } else { "" };
+    format!("{}{} {count} missed{again}.", blocker.unwrap_or_default(), delay.unwrap_or_default())
 }

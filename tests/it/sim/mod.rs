@@ -5,6 +5,7 @@ mod bands;
 mod chubby;
 mod claims;
 mod clocks;
+mod endings;
 mod everyday_locks;
 mod failover;
 mod holders;

@@ -183,7 +183,7 @@ impl State {
                 fault.target.writer().is_none() && !stopped.is_some_and(|it| self.world.is_done(it))
             }
         };
-        fits && !self.world.is_closing() && !self.open.iter().any(is_open)
+        fits && !self.open.iter().any(is_open)
     }
 
     fn begin(&mut self, fault: Fault, place: Place) {

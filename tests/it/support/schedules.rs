@@ -82,8 +82,7 @@ struct Record {
     /// When clients sent a write that was not their first.
     retries: Vec<(ClientId, Time)>,
     senders: Vec<ClientId>,
-    /// The last time at which a fault can be added to a scheduled job.
-    closed: Option<Time>,
+
     /// When each client was done or dead.
     over: Vec<(ClientId, Time)>,
 }
@@ -132,7 +131,6 @@ impl All {
         let mut record = Record::default();
         let mut world = World::new(self.setup(added).setup());
         while world.step(&mut record) {
-            record.closed = record.closed.or(world.is_closing().then_some(world.now()));
             if record.times.last() != Some(&world.now()) {
                 record.times.push(world.now());
             }
@@ -183,10 +181,7 @@ impl All {
             if added.iter().any(clashes) {
                 continue;
             }
-            let times = record
-                .times
-                .iter()
-                .filter(|at| **at >= from && **at <= record.closed.unwrap_or(ranges::LATEST));
+            let times = record.times.iter().filter(|at| **at >= from && **at <= ranges::LATEST);
             let starts = times.map(|at| (Start::At(*at), *at));
             let stopped = fault
                 .target

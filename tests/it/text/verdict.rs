@@ -388,7 +388,7 @@ fn a_verdict_does_not_play_down_a_lapsed_lease_a_slow_write_or_a_long_lock() {
         ),
         (
             "scenario=custom&library=shedlock&lease=30m&hold=20m&every=60",
-            "the minimum hold was 20 min",
+            "The minimum hold was 20 min",
         ),
     ]);
 }

@@ -138,6 +138,11 @@ impl Connections {
         context.emit(SERVICE, EventKind::LivesOn { client, length });
     }
 
+    /// Whether an old primary lives on.
+    pub fn is_split(&self) -> bool {
+        self.peers.iter().any(|peer| peer.old_primaries > 0)
+    }
+
     /// The primary that lived on for a client is gone.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         self.peers[client.index()].old_primaries -= 1;

@@ -227,6 +227,11 @@ impl Keys {
         self.old_primaries.push((client, primary));
     }
 
+    /// Whether an old primary lives on.
+    pub fn is_split(&self) -> bool {
+        !self.old_primaries.is_empty()
+    }
+
     /// The primary that lived on for a client is gone.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         if let Some(index) = self.old_primaries.iter().rposition(|(stays, _)| *stays == client) {
