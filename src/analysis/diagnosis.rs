@@ -5,6 +5,7 @@
 
 use std::cell::RefCell;
 
+use super::run::work_overlaps;
 use crate::link::faults::print_fault;
 use crate::link::{Key, Params, Query, ranges, schema};
 use crate::sim::{
@@ -26,8 +27,8 @@ pub struct Diagnosis {
 /// One harm of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// What happened. A late write is reported only if nothing was lost or done twice, and a missed
-    /// job only if the job runs again.
+    /// What happened. A late write is reported only if nothing was lost, done twice or done at
+    /// once, and a missed job only if the job runs again.
     pub harm: Property,
     /// Whose data was lost, who wrote late or twice, or who went without the lock. In alphabetical
     /// order.
@@ -51,6 +52,9 @@ fn victims(harm: Property, trace: &Trace) -> Vec<ClientId> {
     let mut victims = match harm {
         Property::LostUpdate => overwritten(trace),
         Property::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
+        Property::WorkOverlap => {
+            work_overlaps(trace).into_iter().flat_map(|it| it.clients).collect()
+        }
         Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
         other => involved(trace, other),
     };
@@ -92,7 +96,7 @@ pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Property| {
         does_harm(*harm, &trace.outcome)
-            && (*harm != Property::LateWrite || class > OutcomeClass::Duplicated)
+            && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
             && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
     let reruns = Reruns { params, known: RefCell::default() };

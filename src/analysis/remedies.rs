@@ -15,6 +15,8 @@ pub enum Benefit {
     CommitFirst,
     /// No two clients have the lock at once.
     OneHolder,
+    /// No two clients work at once.
+    OneAtWork,
     /// No e-mail is sent twice.
     SendOnce,
     /// The work is not stuck.
@@ -62,6 +64,10 @@ pub enum Means {
     NoHold,
     /// The release waits for the commit.
     ReleaseAfterCommit,
+    /// Holders renew the lease.
+    Renewal,
+    /// A holder stops by its own clock, and does not wait for its library.
+    StopInTime,
     /// Nobody renews the lease.
     NoRenewal,
     /// Clients begin again after a failure.
@@ -100,6 +106,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
             vec![commit_first(params)],
         ),
         OutcomeClass::Duplicated => (Benefit::SendOnce, against_duplicates(run)),
+        OutcomeClass::Concurrent => (Benefit::OneAtWork, against_overlap(run)),
         OutcomeClass::Stuck => (Benefit::GetGoing, against_standstill(run)),
         OutcomeClass::Interrupted if before.missed > 0 => {
             (Benefit::MissFewerJobs, against_standstill(run))
@@ -120,7 +127,10 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
     let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
     let helpful = tried.filter(|(_, it, after)| {
-        is_better(after, before) && (before.is_stuck() || gap(it, after) <= gap(&params, before))
+        is_better(after, before)
+            && (before.is_stuck()
+                || benefit == Benefit::OneAtWork
+                || gap(it, after) <= gap(&params, before))
     });
     let (means, params, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
     Some(Remedy { benefit, means, params })
@@ -166,6 +176,7 @@ fn is_better(after: &Outcome, before: &Outcome) -> bool {
     let is_quicker = after.class() == OutcomeClass::Safe && after.idle < before.idle;
     after.ending == Ending::Complete
         && after.class() >= OutcomeClass::Interrupted
+        && !after.is_unsafe()
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
@@ -217,6 +228,17 @@ fn against_duplicates(run: &Run) -> Vec<Candidate> {
     ];
     // A hold of a whole period would stand in the way of the next job.
     (hold < params.every).then_some(held).into_iter().chain(others).collect()
+}
+
+fn against_overlap(run: &Run) -> Vec<Candidate> {
+    let (params, work) = (run.params, longest_work(run));
+    let outlasts_lease = run.workload().is_scheduled() && work >= run.setup().granted_lease();
+    let longer = outlasts_lease.then(|| leased(params, (work * 2).round_up(ROUND)));
+    let others = [
+        (Means::Renewal, Params { renew: Renewal::On, ..params }),
+        (Means::StopInTime, Params { abort_on_lease_loss: true, ..params }),
+    ];
+    longer.into_iter().chain(others).collect()
 }
 
 fn commit_first(params: Params) -> Candidate {

@@ -65,6 +65,7 @@ fn without_lock(mut run: Run, from: Time) -> Run {
         client.turn = client.turn.filter(|&turn| turn < run.turns.len());
     }
     run.lease_overlap = None;
+    run.work_overlaps.clear();
     run
 }
 

@@ -357,9 +357,16 @@ impl EventKind {
         }
     }
 
-    /// Whether the client that acts may not rely on the lock any longer.
+    /// Whether the client that acts may not rely on the lock any longer, or is dead and cannot.
     pub(crate) fn ends_promise(&self) -> bool {
-        matches!(self, EventKind::PromiseOver | EventKind::Releasing | EventKind::Lingers { .. })
+        matches!(
+            self,
+            EventKind::PromiseOver
+                | EventKind::Releasing
+                | EventKind::Lingers { .. }
+                | EventKind::Crashed
+                | EventKind::Stopped { releases: false }
+        )
     }
 }
 

@@ -15,6 +15,8 @@ struct ClientState {
     promised: bool,
     holds: bool,
     dead: bool,
+    /// The period of its latest job.
+    period: Option<Period>,
     /// Which holder of the lock it was, counted from 1.
     turn: u32,
 }
@@ -24,6 +26,8 @@ struct ClientState {
 pub(super) struct Overlaps {
     /// Several clients believe that they hold it.
     pub belief: bool,
+    /// Several are at work.
+    pub work: bool,
     /// Several may rely on it.
     pub lease: bool,
     /// A client that is dead holds it.
@@ -38,6 +42,8 @@ pub struct Judge {
     turns: u32,
     liveness: Liveness,
     is_token_reused: bool,
+    /// Whether the jobs of two periods ran at once. No key of a period keeps those apart.
+    has_mixed_jobs: bool,
     version: Version,
     /// Which holder wrote the value that is stored now, counted from 1.
     stored_turn: u32,
@@ -56,15 +62,17 @@ impl Judge {
         self.outcome.idle = self.liveness.longest_idle(end.at);
         self.outcome.missed = self.liveness.done.missing_before(end.open_period);
         // A standby that has lost its session queues again.
-        if end.requeues {
+        if end.repeats {
             self.outcome.dropped.clear();
+        } else {
+            self.outcome.work_overlap = Duration::ZERO;
         }
         self.outcome.waiting = end.waiting;
         self.outcome.unfinished = end.unfinished;
         self.outcome.is_guarded = match end.guarantee {
             Guarantee::None => false,
             Guarantee::WithUniqueTokens => !self.is_token_reused,
-            Guarantee::Always => true,
+            Guarantee::Always => !self.has_mixed_jobs,
         };
         self.outcome
     }
@@ -79,9 +87,16 @@ impl Judge {
             |is: fn(&ClientState) -> bool| self.clients.iter().filter(|client| is(client)).count();
         Overlaps {
             belief: count(|client| client.believes) > 1,
+            work: self.liveness.working().count_ones() > 1,
             lease: count(|client| client.promised) > 1,
             held_by_dead: count(|client| client.holds && client.dead) > 0,
         }
+    }
+
+    /// The clients that think that they have the lock, and are neither frozen nor hung.
+    pub fn workers(&self) -> impl Iterator<Item = ClientId> + use<> {
+        let working = self.liveness.working();
+        ClientId::first(ClientId::MOST).filter(move |id| working & 1 << id.index() != 0)
     }
 
     /// Whether the e-mail of a period has arrived.
@@ -144,8 +159,13 @@ impl Judge {
         if passed.is_zero() {
             return;
         }
-        let Overlaps { belief, lease, held_by_dead } = self.overlaps();
+        let Overlaps { belief, work, lease, held_by_dead } = self.overlaps();
+        if work {
+            let periods = || self.workers().map(|id| self.clients[id.index()].period);
+            self.has_mixed_jobs |= periods().min() != periods().max();
+        }
         for (holds, length) in [
+            (work, &mut self.outcome.work_overlap),
             (belief, &mut self.outcome.belief_overlap),
             (lease, &mut self.outcome.lease_overlap),
             (held_by_dead, &mut self.outcome.held_by_dead),
@@ -197,6 +217,9 @@ impl Observer for Judge {
             let client = &mut self.clients[id.index()];
             client.believes &= !event.kind.ends_belief();
             client.promised &= !event.kind.ends_promise();
+            if let EventKind::Due { period } = event.kind {
+                client.period = Some(period);
+            }
             match event.kind {
                 EventKind::Asked => {
                     client.asked.get_or_insert(event.at);

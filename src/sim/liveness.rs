@@ -47,6 +47,11 @@ impl Liveness {
         self.longest.max(now.since(self.idle_since.unwrap_or(now)))
     }
 
+    /// The clients that are at work.
+    pub fn working(&self) -> u8 {
+        self.alive & self.holding & !self.frozen & !self.hung
+    }
+
     /// Takes note of an event.
     pub fn observe(&mut self, event: &Event) {
         let bit = event.client().map_or(0, |client| 1 << client.index());
@@ -72,7 +77,7 @@ impl Liveness {
             Some(period) => self.alive != 0 && !self.done.contains(period),
             None => self.alive & self.waiting != 0,
         };
-        let is_idle = is_wanted && self.alive & self.holding & !self.frozen & !self.hung == 0;
+        let is_idle = is_wanted && self.working() == 0;
         self.longest = self.longest_idle(event.at);
         self.idle_since = is_idle.then(|| self.idle_since.unwrap_or(event.at));
     }

@@ -24,6 +24,8 @@ pub enum Status {
 pub struct Monitor {
     judge: Judge,
     bad: Property,
+    /// Whether that can happen in the workload at all.
+    is_possible: bool,
     /// How many clients take part.
     clients: u32,
     /// Whether a write can still come after a client has written or is done.
@@ -40,8 +42,7 @@ pub struct Monitor {
     finished: ClientSet,
     /// Those who do not believe any more that they hold the lock, and will not again.
     without_belief: ClientSet,
-    /// Those who have died.
-    dead: ClientSet,
+
     /// Those who may not rely on the lock any more, and will not again.
     without_promise: ClientSet,
 }
@@ -52,6 +53,7 @@ impl Monitor {
         Monitor {
             judge: Judge::default(),
             bad,
+            is_possible: bad.applies_to(setup.workload.kind()),
             clients: setup.clients.count().into(),
             can_write_later: !setup.workload.is_single_turn(),
             has_gaps: false,
@@ -60,13 +62,16 @@ impl Monitor {
             spent: ClientSet::default(),
             finished: ClientSet::default(),
             without_belief: ClientSet::default(),
-            dead: ClientSet::default(),
+
             without_promise: ClientSet::default(),
         }
     }
 
     /// What is known so far.
     pub fn status(&self) -> Status {
+        if !self.is_possible {
+            return Status::Good;
+        }
         // Every run is without a write at first.
         if self.bad != Property::Stuck && self.bad.is_in(self.judge.so_far()) {
             return Status::Bad;
@@ -76,9 +81,11 @@ impl Monitor {
             // Two have to do it at once, and nobody gets the lock a second time.
             Property::BeliefOverlap => left(self.without_belief) < 2,
             Property::LeaseOverlap => left(self.without_promise) < 2,
-            // One update has neither periods nor leaders.
-            Property::MissedJob | Property::Duplicate | Property::Stepdown => true,
-            Property::Stuck
+            Property::MissedJob
+            | Property::Duplicate
+            | Property::Stepdown
+            | Property::WorkOverlap
+            | Property::Stuck
             | Property::HeldByDead
             | Property::LateRefusal
             | Property::Conflict
@@ -140,12 +147,9 @@ impl Observer for Monitor {
             EventKind::Releasing => self.without_promise.insert(client),
             _ => {}
         }
-        if event.kind == EventKind::Crashed {
-            self.dead.insert(client);
-        }
-        // The promise to a client that has died stands until its time is over.
-        let gave_up_waiting = matches!(event.kind, EventKind::GaveUp { .. });
-        if (self.dead.contains(client) || gave_up_waiting) && !self.judge.may_rely(client) {
+        if matches!(event.kind, EventKind::GaveUp { .. } | EventKind::Crashed)
+            && !self.judge.may_rely(client)
+        {
             self.without_promise.insert(client);
         }
     }

@@ -48,7 +48,10 @@ pub struct Outcome {
     /// For how long two or more clients believed that they hold the lock.
     #[serde(rename = "overlap_us")]
     pub belief_overlap: Duration,
-    /// For how long two or more clients were entitled to rely on the lock.
+    /// For how long two or more jobs or leaders were at work. Zero for single updates.
+    #[serde(rename = "concurrent_us")]
+    pub work_overlap: Duration,
+    /// For how long two or more live clients were entitled to rely on the lock.
     #[serde(rename = "double_us")]
     pub lease_overlap: Duration,
     /// For how long the lock was held by a client that had died.
@@ -109,8 +112,8 @@ pub struct RunEnd {
     pub at: Time,
     /// What has ended it.
     pub ending: Ending,
-    /// Whether a waiter that loses its session gets another chance, whatever its options.
-    pub requeues: bool,
+    /// Whether the workload [repeats](super::WorkloadKind::repeats).
+    pub repeats: bool,
     /// The first period of a scheduled job that is not decided.
     pub open_period: Option<Period>,
     /// Who waits for the lock for ever.

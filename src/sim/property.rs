@@ -19,16 +19,18 @@ choices! {
         Overwritten = "overwritten",
         /// An e-mail was accepted beyond the first of its period.
         Duplicate = "duplicate",
-        /// Two clients could rely on the lock at once.
-        LeaseOverlap = "double",
-        /// The storage accepted a late write.
-        LateWrite = "late",
+        /// Two jobs ran at once, or two leaders worked at once. A frozen or hung client does not work.
+        WorkOverlap = "concurrent",
         /// Work is left that nobody ever does.
         Stuck = "stuck",
         /// Nobody did the job of a period.
         MissedJob = "missed",
         /// A leader gave up while the lock was still its own.
         Stepdown = "stepdown",
+        /// Two live clients could rely on the lock at once.
+        LeaseOverlap = "double",
+        /// The storage accepted a late write.
+        LateWrite = "late",
         /// Two clients believed at once that they hold the lock.
         BeliefOverlap = "overlap",
         /// The lock was held by a client that had died.
@@ -62,6 +64,7 @@ impl Property {
             Property::LostUpdate => Count(outcome.lost_updates),
             Property::Overwritten => Count(outcome.overwritten),
             Property::Duplicate => Count(outcome.duplicates),
+            Property::WorkOverlap => Length(outcome.work_overlap),
             Property::LeaseOverlap => Length(outcome.lease_overlap),
             Property::LateWrite => Count(outcome.late_accepted),
             Property::Stuck => Count(outcome.is_stuck().into()),
@@ -85,6 +88,7 @@ impl Property {
         match self {
             Property::LostUpdate => OutcomeClass::Corrupted,
             Property::Duplicate => OutcomeClass::Duplicated,
+            Property::WorkOverlap => OutcomeClass::Concurrent,
             Property::LeaseOverlap | Property::LateWrite => OutcomeClass::AtRisk,
             Property::Stuck => OutcomeClass::Stuck,
             Property::MissedJob | Property::Stepdown => OutcomeClass::Interrupted,
@@ -103,6 +107,7 @@ impl Property {
             Property::LostUpdate => "lost_updates",
             Property::Overwritten => "overwritten",
             Property::Duplicate => "duplicates",
+            Property::WorkOverlap => "concurrent_us",
             Property::LeaseOverlap => "double_us",
             Property::LateWrite => "late_accepted",
             Property::Stepdown => "stepdowns",
@@ -127,6 +132,8 @@ impl Property {
         match self {
             Property::LostUpdate | Property::Overwritten => workload != WorkloadKind::Cron,
             Property::Duplicate | Property::MissedJob => workload == WorkloadKind::Cron,
+            // An update that has lost its lock shows its harm in its write.
+            Property::WorkOverlap => workload.repeats(),
             Property::Stepdown => workload == WorkloadKind::Leader,
             Property::LeaseOverlap
             | Property::LateWrite
@@ -148,6 +155,7 @@ impl Property {
     fn gauge(self, so_far: &Outcome, now: Overlaps) -> u32 {
         match self.amount(so_far) {
             Amount::Count(count) => count,
+            Amount::Length(_) if self == Property::WorkOverlap => now.work.into(),
             Amount::Length(_) if self == Property::LeaseOverlap => now.lease.into(),
             Amount::Length(_) if self == Property::BeliefOverlap => now.belief.into(),
             Amount::Length(_) => now.held_by_dead.into(),
@@ -155,7 +163,7 @@ impl Property {
     }
 }
 
-/// How a run ended, worst first.
+/// How a run ended, worst first: harm that was done comes before harm that was only risked.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OutcomeClass {
@@ -163,13 +171,15 @@ pub enum OutcomeClass {
     Corrupted,
     /// The job of a period had its effect more than once.
     Duplicated,
-    /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
-    /// lost, but no check ruled that out.
-    AtRisk,
+    /// Two jobs or two leaders were at work at once, and no check made that harmless.
+    Concurrent,
     /// A client that is alive never gets the lock, or nobody wrote.
     Stuck,
     /// A period had no job, or a leader gave up while the lock was still its own.
     Interrupted,
+    /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
+    /// lost, but no check ruled that out.
+    AtRisk,
     /// The run was cut short before anything worse happened.
     Incomplete,
     /// A late write was refused, or the lock failed where the storage's check rules a loss out.
@@ -180,12 +190,13 @@ pub enum OutcomeClass {
 
 impl OutcomeClass {
     /// Every way to end, worst first.
-    pub const ALL: [OutcomeClass; 8] = [
+    pub const ALL: [OutcomeClass; 9] = [
         OutcomeClass::Corrupted,
         OutcomeClass::Duplicated,
-        OutcomeClass::AtRisk,
+        OutcomeClass::Concurrent,
         OutcomeClass::Stuck,
         OutcomeClass::Interrupted,
+        OutcomeClass::AtRisk,
         OutcomeClass::Incomplete,
         OutcomeClass::Protected,
         OutcomeClass::Safe,
@@ -193,16 +204,7 @@ impl OutcomeClass {
 
     /// Whether real harm was done, and not only risked.
     pub fn is_harmful(self) -> bool {
-        match self {
-            OutcomeClass::Corrupted
-            | OutcomeClass::Duplicated
-            | OutcomeClass::Stuck
-            | OutcomeClass::Interrupted => true,
-            OutcomeClass::AtRisk
-            | OutcomeClass::Incomplete
-            | OutcomeClass::Protected
-            | OutcomeClass::Safe => false,
-        }
+        self < OutcomeClass::AtRisk
     }
 
     /// The word that stands for it in output for programs.
@@ -212,6 +214,7 @@ impl OutcomeClass {
             OutcomeClass::AtRisk => "at-risk",
             OutcomeClass::Stuck => "stuck",
             OutcomeClass::Duplicated => "duplicated",
+            OutcomeClass::Concurrent => "concurrent",
             OutcomeClass::Interrupted => "interrupted",
             OutcomeClass::Incomplete => "incomplete",
             OutcomeClass::Protected => "protected",
@@ -223,16 +226,28 @@ impl OutcomeClass {
 impl Outcome {
     /// The worst thing that happened. Nothing else classifies a run.
     pub fn class(&self) -> OutcomeClass {
-        let class = |property: &Property| match property.severity() {
-            OutcomeClass::AtRisk if self.is_guarded => OutcomeClass::Protected,
-            class => class,
-        };
         let best = if self.ending == Ending::CutShort {
             OutcomeClass::Incomplete
         } else {
             OutcomeClass::Safe
         };
-        Property::ALL.iter().filter(|it| it.is_in(self)).map(class).fold(best, OutcomeClass::min)
+        self.classes().fold(best, OutcomeClass::min)
+    }
+
+    /// Whether the lock failed to keep clients apart, and no check made up for that.
+    pub fn is_unsafe(&self) -> bool {
+        self.classes()
+            .any(|class| class <= OutcomeClass::Concurrent || class == OutcomeClass::AtRisk)
+    }
+
+    /// The class of each thing that happened.
+    fn classes(&self) -> impl Iterator<Item = OutcomeClass> {
+        Property::ALL.iter().filter(|it| it.is_in(self)).map(|it| match it.severity() {
+            OutcomeClass::Concurrent | OutcomeClass::AtRisk if self.is_guarded => {
+                OutcomeClass::Protected
+            }
+            class => class,
+        })
     }
 }
 

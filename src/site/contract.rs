@@ -71,7 +71,7 @@ pub const EVENTS: [FigureEvent; 6] = [
     },
     FigureEvent {
         name: "lock-simulator:change",
-        data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `at-risk`, `stuck`, `protected` or `safe`, or `null` while a question is open",
+        data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `duplicated`, `concurrent`, `stuck`, `interrupted`, `at-risk`, `incomplete`, `protected` or `safe`, or `null` while a question is open",
         meaning: "Another run is shown, or a question has been answered. It also comes right after `ready`.",
         told: Told::Everybody,
     },

@@ -58,6 +58,7 @@ fn benefit(benefit: Benefit) -> String {
     match benefit {
         Benefit::CommitFirst => "Commit first",
         Benefit::OneHolder => "Let only one in",
+        Benefit::OneAtWork => "Let only one work",
         Benefit::SendOnce => "Send it once",
         Benefit::GetGoing => "Get the work going",
         Benefit::MissFewerJobs => "Miss fewer jobs",
@@ -96,6 +97,8 @@ fn means(means: Means, params: &Params) -> String {
         }
         Means::NoHold => "drop the minimum hold".into(),
         Means::ReleaseAfterCommit => "release the lock after the commit".into(),
+        Means::Renewal => "renew the lease during the work".into(),
+        Means::StopInTime => "stop by the clock when the lease is over".into(),
         Means::NoRenewal => "do not renew, so that the lease limits the work".into(),
         Means::Retry => "let clients begin again".into(),
         Means::Period => format!("run it only every {}", seconds(params.every)),

@@ -35,6 +35,7 @@ fn property_words(property: Property) -> (&'static str, &'static str) {
             ("a late write replaces newer data", "Late writes that replaced a later holder’s value")
         }
         Property::Duplicate => ("an e-mail is sent twice", "E-mails that were sent again"),
+        Property::WorkOverlap => ("two clients work at once", "Two clients worked at once"),
         Property::LeaseOverlap => {
             ("two clients may rely on the lock at once", "Two clients could rely on the lock")
         }

@@ -2,7 +2,7 @@
 
 use super::blame::{CarelessRenewal, careless_renewal};
 use crate::analysis::diagnosis::{Cause, Finding};
-use crate::analysis::run::{NEVER, Run, Saved, Turn};
+use crate::analysis::run::{NEVER, Overlap, Run, Saved, Turn};
 use crate::link::schema;
 use crate::sim::{ClientId, Duration, GaveUp, Policy, Property, Token};
 
@@ -19,10 +19,9 @@ pub enum Evidence {
         overwrite: Option<Overwrite>,
     },
     /// For [`Property::LeaseOverlap`].
-    Overlap {
-        /// The one of the two that was dead before the other had the lock.
-        dead: Option<ClientId>,
-    },
+    LeaseOverlap,
+    /// For [`Property::WorkOverlap`]: the longest time in which several were at work.
+    WorkOverlap(Overlap),
     /// For [`Property::LateWrite`].
     LateWrite(Luck),
     /// For [`Property::Duplicate`].
@@ -131,7 +130,10 @@ impl Evidence {
                 let (gone, restored) = gone_and_restored(run, victims);
                 Evidence::Loss { gone, restored, overwrite: overwrite(run, causes) }
             }
-            Property::LeaseOverlap => Evidence::Overlap { dead: dead_before_overlap(run, victims) },
+            Property::LeaseOverlap => Evidence::LeaseOverlap,
+            Property::WorkOverlap => {
+                run.longest_work_overlap().cloned().map_or(Evidence::None, Evidence::WorkOverlap)
+            }
             Property::LateWrite => {
                 let is_held_back =
                     |it: &Saved| run.held_back.iter().any(|span| span.contains(it.at));
@@ -172,18 +174,6 @@ fn gone_and_restored(run: &Run, victims: &[ClientId]) -> (Vec<ClientId>, Vec<Cli
     let (gone, restored): (Vec<ClientId>, Vec<ClientId>) =
         victims.iter().partition(|it| last.is_none_or(|last| !last.parts.contains(it)));
     if gone.is_empty() { (victims.to_vec(), Vec::new()) } else { (gone, restored) }
-}
-
-/// Of two clients whose leases overlap, the one that was dead before the other had the lock.
-fn dead_before_overlap(run: &Run, victims: &[ClientId]) -> Option<ClientId> {
-    let &[one, other] = victims else { return None };
-    let is_dead_first = |&(dead, next): &(ClientId, ClientId)| {
-        run.client(dead)
-            .crashed
-            .zip(run.client(next).got)
-            .is_some_and(|(crashed, got)| crashed < got)
-    };
-    [(one, other), (other, one)].into_iter().find(is_dead_first).map(|(dead, _)| dead)
 }
 
 /// The lock that stood in the way of the longest row of missed jobs, if it ever ended.

@@ -57,14 +57,7 @@ pub struct Case {
 pub fn explain(run: &Run) -> Explanation {
     let diagnosis = diagnose(&run.params, &run.trace);
     let Diagnosis { class, findings } = &diagnosis;
-    let worst = match class {
-        OutcomeClass::Corrupted | OutcomeClass::Duplicated | OutcomeClass::AtRisk => {
-            findings.first()
-        }
-        OutcomeClass::Stuck => findings.iter().find(|it| it.harm == Property::Stuck),
-        OutcomeClass::Interrupted => findings.last(),
-        OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => None,
-    };
+    let worst = findings.iter().find(|it| it.harm.severity() == *class);
     let main = match worst {
         Some(finding) => {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());

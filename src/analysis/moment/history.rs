@@ -197,7 +197,7 @@ impl<'a> History<'a> {
             // If the lease was over when the client heard of the lock, that step has said so.
             EventKind::PromiseOver => {
                 self.setup().profile().has_lease()
-                    && self.judge.may_rely(me)
+                    && (self.judge.may_rely(me) || known.dead)
                     && !(known.lapsed && recurs(|it| matches!(it, EventKind::Extended { .. })))
             }
             EventKind::InDoubt => !(known.regained && recurs(|it| *it == EventKind::BackInTouch)),

@@ -21,7 +21,7 @@ pub use turn::{Beginning, End, Grant, GrantKind, Handover, Lapse, TurnEnd, TurnM
 pub use work::{ReadRole, WorkMoment};
 
 use super::folds::Folds;
-use super::run::Run;
+use super::run::{Overlap, Run};
 use crate::sim::{ClientId, Ending, Event, EventKind, Node, ServerId, Time};
 use history::History;
 
@@ -60,6 +60,8 @@ pub enum Meaning {
     Server(ServerId, ServerMoment),
     /// The storage expects a write, or decides about one.
     Storage(StorageMoment),
+    /// Several jobs or leaders are at work from now on. Only the longest such time is told.
+    AtOnce(Overlap),
     /// The events from here on repeat earlier ones for a while.
     Repeat(Repeat),
     /// The run has too many steps. After this moment, only its first harm follows.
@@ -73,6 +75,7 @@ pub enum Meaning {
 pub fn moments(run: &Run) -> Vec<Moment> {
     let (trace, folds, mut history) = (&run.trace, Folds::of(&run.trace), History::new(run));
     let harm = run.first_harm().map(|saved| saved.event);
+    let overlap = run.longest_work_overlap();
     let (mut moments, mut steps) = (Vec::new(), 0);
     for (index, event) in trace.events.iter().enumerate() {
         let summary = match steps {
@@ -88,7 +91,12 @@ pub fn moments(run: &Run) -> Vec<Moment> {
         let is_wanted = is_news || Some(index) == harm || is_shown && is_turning_point(run, event);
         let own = is_wanted.then(|| meaning(&history, index)).flatten();
         let is_step = is_news && summary.is_none();
-        for (meaning, is_step) in [(own, is_step), (summary, true)] {
+        let is_last_of_instant = trace.events.get(index + 1).is_none_or(|next| next.at > event.at);
+        let at_once = overlap
+            .filter(|it| it.span.from == event.at && is_last_of_instant)
+            .cloned()
+            .map(Meaning::AtOnce);
+        for (meaning, is_step) in [(own, is_step), (at_once, true), (summary, true)] {
             if let Some(meaning) = meaning {
                 moments.push(Moment {
                     event: index,

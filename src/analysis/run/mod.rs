@@ -14,10 +14,11 @@ use crate::sim::{
 
 pub use holders::{Mistake, Pursuit};
 pub use parts::{
-    Arrival, Casualty, ClientAttempt, ClockSet, DelayedMessage, Interval, LeaseOverlap, Partition,
+    Arrival, Casualty, ClientAttempt, ClockSet, DelayedMessage, Interval, Overlap, Partition,
     Refused, Saved, ServerKey, ServiceFault, ServiceFaultKind, Turn,
 };
 pub use progress::ScheduledJob;
+pub(super) use progress::work_overlaps;
 pub use reads::Read;
 
 /// Later than everything: the end of what does not end.
@@ -53,7 +54,9 @@ pub struct Run {
     /// Those that it refused.
     pub refused: Vec<Refused>,
     /// The first time that two clients could both count on the lock.
-    pub lease_overlap: Option<LeaseOverlap>,
+    pub lease_overlap: Option<Overlap>,
+    /// Each time that two jobs or two leaders were at work.
+    pub work_overlaps: Vec<Overlap>,
     /// The last moment at which something happens that is worth a look.
     pub end: Time,
 }
@@ -88,6 +91,7 @@ impl Run {
             saved: Vec::new(),
             refused: Vec::new(),
             lease_overlap: None,
+            work_overlaps: work_overlaps(&trace),
             trace,
         };
         let proofs = run.trace.proofs();
@@ -376,7 +380,7 @@ impl Run {
         }
     }
 
-    fn find_lease_overlap(&self, proofs: &[Proof]) -> Option<LeaseOverlap> {
+    fn find_lease_overlap(&self, proofs: &[Proof]) -> Option<Overlap> {
         let proof = proofs.iter().find(|proof| proof.property == Property::LeaseOverlap)?;
         let at = |place: usize| proof.events.get(place).map(|&event| self.trace.events[event].at);
         let (from, to) = (at(0)?, at(1).unwrap_or(self.end));
@@ -385,7 +389,7 @@ impl Run {
         };
         let clients: Vec<ClientId> = union(self.tries().filter(had).map(|client| client.id));
         let clients = clients[clients.len().saturating_sub(2)..].to_vec();
-        (clients.len() == 2).then_some(LeaseOverlap { span: Interval { from, to }, clients })
+        (clients.len() == 2).then_some(Overlap { span: Interval { from, to }, clients })
     }
 }
 

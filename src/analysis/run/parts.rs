@@ -224,12 +224,12 @@ pub struct Arrival {
     pub is_slow: bool,
 }
 
-/// Two clients that could both count on the lock.
+/// Clients that had the lock at once, or worked at once.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LeaseOverlap {
-    /// From when until when both could.
+pub struct Overlap {
+    /// From when until when.
     pub span: Interval,
-    /// The two clients, in alphabetical order.
+    /// The clients, in alphabetical order.
     pub clients: Vec<ClientId>,
 }
 

@@ -1,7 +1,7 @@
 //! Whether the work got done: the periods of a scheduled job, and the times when nobody worked.
 
-use super::parts::Interval;
-use super::{NEVER, Run};
+use super::parts::{Interval, Overlap};
+use super::{NEVER, Run, union};
 use crate::analysis::folds::Folds;
 use crate::sim::{Ending, EventKind, Judge, Observer as _, Period, Time, Trace};
 
@@ -76,7 +76,38 @@ pub fn idle(trace: &Trace) -> Vec<Interval> {
     idle
 }
 
+/// The times in which several jobs or leaders were at work.
+pub fn work_overlaps(trace: &Trace) -> Vec<Overlap> {
+    let (mut judge, mut overlaps) = (Judge::default(), Vec::<Overlap>::new());
+    let ends = trace.events.iter().skip(1).map(|next| next.at).chain([trace.end]);
+    for (event, to) in
+        trace.events.iter().zip(ends).filter(|_| !trace.outcome.work_overlap.is_zero())
+    {
+        judge.observe(*event);
+        if judge.workers().count() < 2 || to == event.at {
+            continue;
+        }
+        match overlaps.last_mut().filter(|last| last.span.to == event.at) {
+            Some(last) => {
+                last.span.to = to;
+                last.clients = union(judge.workers().chain(last.clients.iter().copied()));
+            }
+            None => overlaps.push(Overlap {
+                span: Interval { from: event.at, to },
+                clients: judge.workers().collect(),
+            }),
+        }
+    }
+    overlaps
+}
+
 impl Run {
+    /// The longest time in which several clients were at work; of nearly equal ones, the first.
+    pub fn longest_work_overlap(&self) -> Option<&Overlap> {
+        let longest = self.work_overlaps.iter().map(|it| it.span.length()).max()?;
+        self.work_overlaps.iter().find(|it| it.span.length() * 10 >= longest * 9)
+    }
+
     /// The longest time without work.
     pub(crate) fn longest_idle(&self) -> Option<Interval> {
         self.idle.iter().copied().max_by_key(Interval::length)

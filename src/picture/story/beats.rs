@@ -22,7 +22,9 @@ pub fn beats(run: &Run) -> Vec<Beat> {
     let mut beats: Vec<Beat> = Vec::new();
     for moment in moments(run) {
         let Some(caption) = say(&moment, Voice::Caption, run.setup()) else { continue };
-        let is_full = beats.len() >= MOST_BEATS && Some(moment.event) != harm;
+        let is_full = beats.len() >= MOST_BEATS
+            && Some(moment.event) != harm
+            && !matches!(moment.meaning, Meaning::AtOnce(_));
         if !run.repeats() || !is_full && beats.iter().all(|told| told.caption != caption) {
             beats.push(staged(Beat::new(moment.at, caption), &moment.meaning, run.setup()));
         }
@@ -47,7 +49,9 @@ fn staged(beat: Beat, meaning: &Meaning, setup: &Setup) -> Beat {
         Meaning::Work(_, WorkMoment::Sent { .. }) => {
             Beat { to: beat.at + INSTANT, ..beat.great(BeatKind::Client) }
         }
-        Meaning::Work(_, WorkMoment::GaveUp { .. }) => beat.key(BeatKind::Client),
+        Meaning::Work(_, WorkMoment::GaveUp { .. }) | Meaning::AtOnce(_) => {
+            beat.key(BeatKind::Client)
+        }
         Meaning::Fault(_, ref fault) => of_fault(beat, fault),
         Meaning::Turn(client, TurnMoment::Granted(grant)) => of_grant(beat, client, grant, setup),
         Meaning::Turn(_, TurnMoment::Ended(end)) => of_end(beat, end, setup),

@@ -3,7 +3,7 @@
 use super::lanes::Lane;
 use super::placement::{Ground, Label};
 use super::{Drawing, Form, Layer, Priority, Request};
-use crate::analysis::run::{DelayedMessage, ServiceFault, ServiceFaultKind, Turn};
+use crate::analysis::run::{DelayedMessage, Overlap, ServiceFault, ServiceFaultKind, Turn};
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point};
@@ -196,15 +196,28 @@ impl Drawing<'_> {
         self.path(Layer::Top, &hands, Pen::new(Ink::Ink, 1.6));
     }
 
-    /// A red ground behind the clients that may rely on the lock at once.
+    /// A red ground behind the clients that work at once, or else may rely on the lock at once.
     pub fn draw_overlap(&mut self) {
-        let Some(overlap) =
-            self.run.lease_overlap.as_ref().filter(|overlap| self.sees(overlap.span.from))
-        else {
-            return;
-        };
-        let lanes: Vec<Lane> = overlap.clients.iter().map(|&id| self.lanes.client(id)).collect();
-        let [first, last] = [lanes[0], lanes[lanes.len() - 1]];
+        let run = self.run;
+        if let Some(longest) = run.longest_work_overlap() {
+            for overlap in self.thinned(&run.work_overlaps, 6.0, |it| (it.span.from, it.span.to)) {
+                self.draw_conflict(overlap);
+            }
+            self.name_conflict(longest, labels::at_work(longest, run.workload()));
+        } else if let Some(overlap) = &run.lease_overlap {
+            self.draw_conflict(overlap);
+            self.name_conflict(overlap, labels::overlap(overlap, run.setup()));
+        }
+    }
+
+    /// The lanes of the first and the last client of an overlap, once it has begun.
+    fn outer_lanes(&self, overlap: &Overlap) -> Option<[Lane; 2]> {
+        let ends = [overlap.clients.first()?, overlap.clients.last()?];
+        self.sees(overlap.span.from).then(|| ends.map(|&id| self.lanes.client(id)))
+    }
+
+    fn draw_conflict(&mut self, overlap: &Overlap) {
+        let Some([first, last]) = self.outer_lanes(overlap) else { return };
         let (from, to) = (self.x(overlap.span.from), self.seen_x(overlap.span.to));
         let (top, bottom) = (first.top - 4.0, last.bottom() + 4.0);
         let size = (to - from, bottom - top);
@@ -212,11 +225,12 @@ impl Drawing<'_> {
         for x in [from, to] {
             self.line(Layer::Back, (x, top), (x, bottom), Pen::new(Ink::Bad, 1.5));
         }
-        if self.view.form == Form::Thin {
-            return;
-        }
-        let words = labels::overlap(overlap, self.run.setup());
-        let to = self.x(overlap.span.to);
+    }
+
+    fn name_conflict(&mut self, overlap: &Overlap, words: Vec<String>) {
+        let lanes = self.outer_lanes(overlap).filter(|_| self.view.form != Form::Thin);
+        let Some([first, last]) = lanes else { return };
+        let (from, to) = (self.x(overlap.span.from), self.x(overlap.span.to));
         let y = if self.lanes.sizes.has_names_above() {
             last.top - 10.0
         } else {

@@ -25,7 +25,7 @@ impl World {
         RunEnd {
             at: self.now,
             ending,
-            requeues: self.setup().workload.kind().repeats(),
+            repeats: self.setup().workload.kind().repeats(),
             open_period: self.open_period().or(last.map(Period::next)),
             waiting: self.those(&[Waiting]).filter(|_| ending == Ending::Deadlock).collect(),
             guarantee: self.setup().guarantee(),

@@ -2,10 +2,10 @@
 
 use super::{Forms, forms};
 use crate::analysis::Run;
-use crate::analysis::run::{Casualty, LeaseOverlap, NEVER, ServiceFault, ServiceFaultKind, Turn};
-use crate::sim::{ClientId, Duration, Setup};
+use crate::analysis::run::{Casualty, NEVER, Overlap, ServiceFault, ServiceFaultKind, Turn};
+use crate::sim::{ClientId, Duration, Setup, WorkloadKind};
 use crate::text::names::{clients, server_name, service_name};
-use crate::text::phrases::seconds;
+use crate::text::phrases::{about, number, seconds};
 
 /// A lock that nobody gets during the lock-delay.
 pub fn held_back(length: Duration) -> Forms {
@@ -108,7 +108,7 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
 }
 
 /// Two clients that may rely on the lock at once.
-pub fn overlap(overlap: &LeaseOverlap, setup: &Setup) -> Forms {
+pub fn overlap(overlap: &Overlap, setup: &Setup) -> Forms {
     let what = if setup.profile().has_lease() { "a lease" } else { "the lock" };
     let names = clients(&overlap.clients);
     vec![
@@ -133,5 +133,17 @@ pub fn majority(turn: &Turn, setup: &Setup) -> Forms {
         format!("{client} has {of} servers"),
         format!("{client}: {of}"),
         client.to_string(),
+    ]
+}
+
+/// Jobs or leaders that are at work at once.
+pub fn at_work(overlap: &Overlap, workload: WorkloadKind) -> Forms {
+    let (count, length) = (number(overlap.clients.len()), about(overlap.span.length()));
+    let what = if workload.is_scheduled() { "jobs" } else { "leaders" };
+    vec![
+        format!("{count} {what} at once for {length}"),
+        format!("{count} {what} at once"),
+        format!("{count} {what}"),
+        "at once".into(),
     ]
 }

@@ -8,8 +8,10 @@ mod turn;
 mod work;
 
 use super::names::{clients, exact};
+use super::phrases::about;
 use super::services::{ServiceWords, service_words};
 use crate::analysis::moment::{Meaning, Moment, Repeat};
+use crate::analysis::run::Overlap;
 use crate::sim::{ClientId, Duration, Setup, Time, Token, WorkloadKind};
 
 /// Where a sentence about a moment stands.
@@ -46,12 +48,23 @@ impl Narrator<'_> {
             Meaning::Turn(client, it) => self.log_turn(*client, it),
             Meaning::Server(server, it) => self.log_server(*server, *it),
             Meaning::Storage(it) => self.log_storage(*it),
+            Meaning::AtOnce(it) => self.at_once(it),
             Meaning::Repeat(it) => repeat(*it),
             Meaning::LeftOut => {
                 "The later steps are left out. The JSON file has all events.".into()
             }
             Meaning::CutShort => "The run is cut short here. The rest is not known.".into(),
         }
+    }
+
+    fn at_once(&self, overlap: &Overlap) -> String {
+        let all = if overlap.clients.len() > 2 { "all" } else { "both" };
+        let what = if self.setup.workload.kind().is_scheduled() { "run the job" } else { "lead" };
+        format!(
+            "Now {} {all} {what}, for {}.",
+            clients(&overlap.clients),
+            about(overlap.span.length())
+        )
     }
 
     fn caption(&self, meaning: &Meaning) -> Option<String> {
@@ -62,6 +75,7 @@ impl Narrator<'_> {
             Meaning::Turn(client, it) => self.caption_turn(*client, it),
             Meaning::Server(server, it) => self.caption_server(*server, *it),
             Meaning::Storage(it) => self.caption_storage(*it),
+            Meaning::AtOnce(it) => Some(self.at_once(it)),
             Meaning::Repeat(it @ Repeat::Jobs { .. }) => Some(repeat(*it)),
             Meaning::Repeat(Repeat::Updates { .. }) | Meaning::LeftOut | Meaning::CutShort => None,
         }

@@ -5,25 +5,32 @@ use super::data_of;
 use crate::analysis::Run;
 use crate::analysis::explanation::{Case, Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 use crate::analysis::run::Turn;
-use crate::sim::{Ended, Policy, Setup, WorkloadKind};
+use crate::sim::{Ended, OutcomeClass, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
 use crate::text::names::{capital, clients, service_name};
 use crate::text::phrases::{about, never_get_the_lock, number, seconds, times};
 
 /// What happened, without a full stop.
 pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
-    let (victims, workload) = (&finding.victims, run.workload());
+    let (victims, workload, outcome) = (&finding.victims, run.workload(), &run.trace.outcome);
     let who = clients(victims);
     match *evidence {
         Evidence::Loss { ref gone, .. } => format!("{} is lost", data_of(gone)),
-        Evidence::Overlap { dead: Some(dead) } => {
-            format!("The lock passed on early, but {dead} had crashed")
+        Evidence::WorkOverlap(ref overlap) => {
+            let did = if workload.is_scheduled() { "ran the job" } else { "led" };
+            format!(
+                "{} {did} at once for {}",
+                clients(&overlap.clients),
+                about(overlap.span.length())
+            )
         }
-        Evidence::Overlap { dead: None } => format!("{who} had the lock at once"),
+        Evidence::LeaseOverlap => format!("{who} had the lock at once"),
         Evidence::LateWrite(_) if workload.is_scheduled() => {
             format!("{who} sent an e-mail without the lock")
         }
-        Evidence::LateWrite(_) if run.trace.outcome.lease_overlap.is_zero() => {
+        Evidence::LateWrite(_)
+            if outcome.class() == OutcomeClass::AtRisk && outcome.lease_overlap.is_zero() =>
+        {
             "Nothing is lost, by luck".into()
         }
         Evidence::LateWrite(_) => format!("{who} wrote late"),
@@ -72,7 +79,8 @@ pub fn reason(run: &Run, case: &Case) -> String {
                 ),
             }
         }
-        Evidence::Overlap { .. } => " Nothing was lost this time.".into(),
+        Evidence::WorkOverlap(_) if run.workload().is_scheduled() => String::new(),
+        Evidence::LeaseOverlap | Evidence::WorkOverlap(_) => " Nothing was lost this time.".into(),
         Evidence::LateWrite(_) if run.workload().is_scheduled() => {
             " Nobody else sent it this time.".into()
         }

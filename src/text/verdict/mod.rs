@@ -48,7 +48,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             if stays_in_pool && run.workload().is_scheduled() {
                 reason += &harms::stranded(Stranded::InPool);
             }
-        } else if finding.harm != Property::LateWrite {
+        } else if finding.harm != Property::LateWrite || diagnosis.class.is_harmful() {
             reason += &format!(" {title}.");
         }
     }

@@ -5,6 +5,7 @@ mod bands;
 mod chubby;
 mod claims;
 mod clocks;
+mod concurrency;
 mod endings;
 mod everyday_locks;
 mod failover;

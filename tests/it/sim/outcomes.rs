@@ -334,7 +334,9 @@ fn the_headline_is_the_worst_of_what_happened() {
     let refused = Outcome { late_rejected: 1, ..overlap.clone() };
     let waiting = Outcome { waiting: vec![B], ..refused.clone() };
     let dropped = Outcome { dropped: vec![B], ..refused.clone() };
-    let late = Outcome { late_accepted: 1, ..waiting.clone() };
+    let late = Outcome { late_accepted: 1, ..refused.clone() };
+    let both = Outcome { work_overlap: seconds(1), ..waiting.clone() };
+    let late_and_waiting = Outcome { late_accepted: 1, ..waiting.clone() };
     let double = Outcome { lease_overlap: Duration::from_micros(1), ..refused.clone() };
     let lost = Outcome { lost_updates: 1, ..late.clone() };
     let overwritten = Outcome { overwritten: 1, ..double.clone() };
@@ -347,6 +349,9 @@ fn the_headline_is_the_worst_of_what_happened() {
         (overlap, OutcomeClass::Safe),
         (refused, OutcomeClass::Protected),
         (late, OutcomeClass::AtRisk),
+        // Harm that is done counts for more than harm that is risked.
+        (late_and_waiting, OutcomeClass::Stuck),
+        (both, OutcomeClass::Concurrent),
         (double, OutcomeClass::AtRisk),
         (lost, OutcomeClass::Corrupted),
         // A late write that has read the newer data loses nothing.

@@ -46,7 +46,7 @@ fn the_verdict_says_what_went_wrong_and_why() {
             "A and B never get to use the lock. Each message took 5 s",
         ),
         ("scenario=overrun&pause=300&renew=on&clients=5&work=300", "All five are saved."),
-        ("latency=5000", "Each message took 5 s and A froze for 8 s"),
+        ("latency=5000", "A wrote late: each message took 5 s and A froze for 8 s"),
         ("scenario=clock-jump", "etcd kept the lock through it."),
     ]);
 }
@@ -273,7 +273,8 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         let claim = |words: &str, is_true: bool| {
             assert!(is_true || !said.contains(words), "“{words}” in {said}\n{}", link(&params))
         };
-        claim("at once", overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
+        claim("at once for", !outcome.work_overlap.is_zero());
+        claim("lock at once", overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
         claim("by luck", outcome.late_accepted > 0 && !outcome.is_guarded);
         claim("protects the data", outcome.is_guarded);
         claim("wrote late", outcome.late_accepted > 0);
@@ -343,7 +344,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
 #[test]
 fn a_forced_unlock_after_a_crash_is_not_told_as_two_holders() {
     let link = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
-    assert!(said(&linked(link)).starts_with("The lock passed on early, but A had crashed."));
+    assert!(said(&linked(link)).starts_with("Nothing is lost."));
 }
 
 #[test]
