@@ -20,6 +20,8 @@ export interface Keys {
   lease?: string | number;
   /** How long the fault of the scenario lasts, in seconds. */
   pause?: string | number;
+  /** The form of the outage in the scenario `outage`: requests hang until the client’s timeout, they are refused at once, or the servers restart and forget what they had not stored. */
+  down?: "hang" | "refuse" | "forget";
   /** Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`. */
   renew?: "auto" | "on" | "off" | "work";
   /** Whether clients look at their lease right before they write. */

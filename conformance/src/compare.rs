@@ -155,7 +155,7 @@ fn faults(trace: &Trace) -> String {
                 EventKind::Paused { .. } => "paused",
                 EventKind::Crashed => "crashed",
                 EventKind::Hung => "hung",
-                EventKind::OutageBegan => "answered nobody",
+                EventKind::OutageBegan { .. } => "answered nobody",
                 EventKind::CutOff { .. } => "was cut off",
                 EventKind::Jumped { .. } => "jumped",
                 EventKind::ServerDown { .. } => "went down",

@@ -35,4 +35,5 @@ pub use explanation::explain;
 pub use losses::losses;
 pub use moment::moments;
 pub use next_step::next_step;
+pub use remedies::Benefit;
 pub use run::Run;

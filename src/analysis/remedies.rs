@@ -288,6 +288,12 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
         .faults
         .iter()
         .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.length());
+    // A request of client-go that hangs takes half the deadline.
+    [trouble, trouble * 2].into_iter().filter_map(|it| with_patience_for(run, it)).collect()
+}
+
+fn with_patience_for(run: &Run, trouble: Duration) -> Option<Candidate> {
+    let params = run.params;
     // client-go tries only once per interval, and its default interval grows with the lease.
     let retry = match params.profile().is_timed_by_waiters() {
         true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),
@@ -307,5 +313,5 @@ fn against_stepdowns(run: &Run) -> Vec<Candidate> {
             (Means::Deadline { deadline, lease: Some(lease) }, Params { lease, ..patient })
         }
     };
-    if longer.1.profile().granted_lease >= lease { vec![longer] } else { Vec::new() }
+    (longer.1.profile().granted_lease >= lease).then_some(longer)
 }

@@ -247,11 +247,15 @@ fn limits(query: &Query, format: Format) -> String {
                 Ok(length) => json!({ "us": length, "witness": link(witness) }),
                 Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
             };
-            let loss = report.own.loss;
+            let (loss, (form, worst)) = (report.own.loss, report.own.outage());
+            let forms = report.own.outages.iter().map(|(form, it)| (form.word(), limit(*it)));
+            let mut outage = limit(worst);
+            outage["form"] = form.word().into();
+            outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
                 "freeze": limit(report.own.freeze),
-                "outage": limit(report.own.outage),
+                "outage": outage,
                 "takeover": limit(report.own.takeover),
                 "lease": limit(report.lease),
                 "settings": report.code(),

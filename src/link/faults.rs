@@ -21,6 +21,14 @@ pub fn allowed() -> String {
     format!("{}, up to {} of them with commas between", examples.join(", "), FaultList::MOST)
 }
 
+/// The same in fewer words, which follow "entries are".
+pub(super) fn outline() -> String {
+    let mut words: Vec<&str> = FaultKind::ALL.iter().map(|kind| word(*kind)).collect();
+    words.sort_unstable();
+    words.dedup();
+    format!("like {}, and begin with one of {}", FaultKind::Pause.rules().example, words.join(", "))
+}
+
 /// The word for a kind in links. A restart shares `crash` with the crash of a client.
 fn word(kind: FaultKind) -> &'static str {
     kind.rules().example.split(':').next().unwrap_or_default()

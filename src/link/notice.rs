@@ -109,8 +109,8 @@ impl Notice {
                 format!("{key}={value} is not possible: it takes {allowed}.")
             }
             Notice::BadFault { place, entry } => format!(
-                "Entry {place} of faults, {entry}, is not possible: entries are like {}.",
-                faults::allowed()
+                "Entry {place} of faults, {entry}, is not possible: entries are {}.",
+                faults::outline()
             ),
             Notice::Absent { entry } => format!(
                 "{entry} in faults needs a client or a server that does not take part in this run."

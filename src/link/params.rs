@@ -6,9 +6,9 @@ use super::choices::{
 };
 use super::starts::Starts;
 use crate::sim::{
-    Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, Policy, Polling, Postgres, Ppm, Profile,
-    Redis, Redlock, ReleaseMode, RenewMode, Service, ServiceKind, ShedLock, Unlock, WorkloadKind,
-    ZooKeeper,
+    Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageForm, Policy, Polling, Postgres,
+    Ppm, Profile, Redis, Redlock, ReleaseMode, RenewMode, Service, ServiceKind, ShedLock, Unlock,
+    WorkloadKind, ZooKeeper,
 };
 
 /// What a link can set, each value on its own. A value that makes no difference now is kept, since
@@ -27,6 +27,8 @@ pub struct Params {
     pub lease: Duration,
     /// How long the scenario's fault lasts.
     pub pause: Duration,
+    /// The form of the outage in [`Scenario::Outage`].
+    pub down: OutageForm,
     /// Whether a holder renews its lease.
     pub renew: Renewal,
     /// Whether a client looks at its lease right before it writes.
@@ -111,6 +113,7 @@ impl Default for Params {
             fence_reads: false,
             lease: Duration::from_secs(5),
             pause: Duration::from_secs(8),
+            down: OutageForm::Hang,
             renew: Renewal::Auto,
             check: false,
             abort_on_lease_loss: false,

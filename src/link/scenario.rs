@@ -56,6 +56,15 @@ impl Params {
         }
     }
 
+    /// A fault that lasts for at least that long, if it makes servers forget their keys.
+    fn kept_away(&self, fault: Fault) -> Fault {
+        let forgets = matches!(fault.kind, FaultKind::Restart | FaultKind::Forget);
+        match forgets && self.has_option(ServiceOption::Restart) {
+            true => fault.with_amount(fault.length().max(self.least_absence())),
+            false => fault,
+        }
+    }
+
     /// The run that these parameters stand for. It [settles](Params::settled) them first.
     pub fn setup(&self) -> Setup {
         let params = self.settled();
@@ -137,7 +146,7 @@ impl Params {
             params.lag = rules.lag.unwrap_or(params.lag);
         }
         params.faults = self.setup().faults;
-        params.scenario = Scenario::Custom;
+        (params.scenario, params.down) = (Scenario::Custom, Params::default().down);
         params
     }
 
@@ -169,7 +178,7 @@ impl Params {
             Scenario::Partition => {
                 in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
             }
-            Scenario::Outage => in_work(Fault::outage(length)),
+            Scenario::Outage => in_work(self.kept_away(params.down.lasting(length))),
             Scenario::Hang => for_good(Hang),
             Scenario::Stop => for_good(Stop),
             Scenario::Revoke => for_good(Revoke),
@@ -187,11 +196,7 @@ impl Params {
                     Extent::For(QUICK_RESTART.max(params.least_absence())),
                 ),
             }),
-            Scenario::Custom => params.faults.filter_map(|_, fault| {
-                let least =
-                    if fault.kind == Restart { params.least_absence() } else { Duration::ZERO };
-                Some(fault.with_amount(fault.extent.amount().unwrap_or_default().max(least)))
-            }),
+            Scenario::Custom => params.faults.filter_map(|_, fault| Some(self.kept_away(fault))),
         }
     }
 

@@ -13,8 +13,8 @@ use super::library::LibraryId;
 use super::params::Params;
 use super::{Query, ThemeChoice, library, ranges};
 use crate::sim::{
-    Duration, Failover, FaultKind, LeaseClock, Policy, Ppm, ReleaseMode, RenewMode, ServiceKind,
-    Unlock, WorkloadKind,
+    Duration, Failover, FaultKind, LeaseClock, OutageForm, Policy, Ppm, ReleaseMode, RenewMode,
+    ServiceKind, Unlock, WorkloadKind,
 };
 use value::{Kind, Value};
 
@@ -152,6 +152,9 @@ keys! {
         |value: Value| value.length().or(Some(Duration::FOREVER));
     PAUSE "pause" as "Pause": Kind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         has_length, params.pause, Value::Length, Value::length;
+    DOWN "down" as "While the service is down": Kind::Choice(OutageForm::WORDS),
+        "The form of the outage in the scenario `outage`: requests hang until the client’s timeout, they are refused at once, or the servers restart and forget what they had not stored.",
+        |params| params.scenario == Scenario::Outage, params.down, word(OutageForm::word), from_word(OutageForm::from_word);
     RENEW "renew" as "A holder renews its lease": Kind::Choice(Renewal::WORDS),
         "Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`.",
         |params| releases(params) && params.profile().expires(), params.renew, word(Renewal::word), from_word(Renewal::from_word);
@@ -291,6 +294,7 @@ fn has_failover(params: &Params) -> bool {
 fn has_restart(params: &Params) -> bool {
     match params.scenario {
         Scenario::Failover => params.profile().failover == Failover::Restart,
+        Scenario::Outage => params.down == OutageForm::Forget,
         Scenario::Custom => true,
         Scenario::Normal
         | Scenario::Pause
@@ -300,7 +304,6 @@ fn has_restart(params: &Params) -> bool {
         | Scenario::Crash
         | Scenario::Partition
         | Scenario::ClockJump
-        | Scenario::Outage
         | Scenario::Hang
         | Scenario::Stop
         | Scenario::Revoke

@@ -7,7 +7,7 @@ use serde::Serialize;
 pub use details::{Ended, GaveUp, Refusal, Skip, Topic, Write};
 
 use super::clock::Ppm;
-use super::fault::{Direction, Route};
+use super::fault::{Direction, OutageForm, Route};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
@@ -155,8 +155,16 @@ pub enum EventKind {
         /// Whether it releases what it has.
         releases: bool,
     },
-    /// The service: it answers nobody, and forgets nothing.
-    OutageBegan,
+    /// A client's release has failed, and is not tried again.
+    ReleaseFailed {
+        /// Whether its library goes on renewing the lock, or keeps its connection open.
+        is_kept: bool,
+    },
+    /// The service: it serves nobody.
+    OutageBegan {
+        /// What that does to requests and to locks.
+        form: OutageForm,
+    },
     /// The service: it answers again.
     OutageEnded,
     /// A client is done.

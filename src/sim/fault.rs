@@ -3,7 +3,7 @@
 
 pub(super) mod table;
 
-pub use table::FaultKind;
+pub use table::{FaultKind, OutageForm};
 
 use std::ops::Deref;
 
@@ -129,9 +129,9 @@ impl Fault {
         Fault::new(FaultKind::Crash, Target::Client(client), Extent::Forever)
     }
 
-    /// An outage of the lock service at the beginning of a run.
+    /// An outage in which requests hang, at the beginning of a run.
     pub const fn outage(length: Duration) -> Fault {
-        Fault::new(FaultKind::Outage, Target::Service, Extent::For(length))
+        OutageForm::Hang.lasting(length)
     }
 
     /// The same fault with another start.

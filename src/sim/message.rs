@@ -79,7 +79,7 @@ impl Message {
                 Reply::Granted(_) | Reply::Swapped { renews: false, .. } => Topic::Grant,
                 Reply::Queued(_) | Reply::Refused | Reply::Record { .. } => Topic::Request,
                 Reply::Renewed { .. } | Reply::Swapped { renews: true, .. } => Topic::Renewal,
-                Reply::Lost => Topic::News,
+                Reply::Lost | Reply::Unavailable | Reply::Stalled => Topic::News,
                 Reply::Released => Topic::Release,
             },
             Message::PredecessorGone | Message::ConnectionClosed => Topic::News,
@@ -134,6 +134,10 @@ pub enum Reply {
     Lost,
     /// The client does not hold the lock any more.
     Released,
+    /// The service cannot serve the request now.
+    Unavailable,
+    /// TCP has delivered the request, so it is not sent again. But no answer will come.
+    Stalled,
     /// The record.
     Record {
         /// The identity that it names.

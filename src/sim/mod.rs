@@ -34,7 +34,9 @@ pub use boundary::{Boundaries, Boundary};
 pub use clock::Ppm;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};
 pub use fault::table::{FaultRules, Frequency, TargetKind, Trial};
-pub use fault::{Anchor, Direction, Extent, Fault, FaultKind, FaultList, Route, Start, Target};
+pub use fault::{
+    Anchor, Direction, Extent, Fault, FaultKind, FaultList, OutageForm, Route, Start, Target,
+};
 pub use judge::Judge;
 pub use monitor::{Monitor, Status};
 pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};

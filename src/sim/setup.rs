@@ -181,15 +181,20 @@ impl Setup {
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
+    /// The longest time from sending one renewal until the next one is confirmed, without a fault.
+    pub fn longest_renewal(&self) -> Duration {
+        let (interval, round_trip) = (self.renewal_interval(), self.longest_trip() * 2);
+        match self.profile().is_timed_by_waiters() {
+            true => interval + round_trip * 2,
+            false => interval.max(round_trip) + round_trip,
+        }
+    }
+
     /// Whether a holder can outlast its lease without any fault. Whether that does harm may then
     /// differ from one time to the next, since work, renewals and ticks drift against each other.
     pub(super) fn can_lapse(&self) -> bool {
-        let (profile, round_trip) = (self.profile(), self.longest_trip() * 2);
-        let renewal = round_trip
-            + match profile.is_timed_by_waiters() {
-                true => self.renewal_interval() + round_trip,
-                false => self.renewal_interval().max(round_trip),
-            };
+        let (profile, round_trip, renewal) =
+            (self.profile(), self.longest_trip() * 2, self.longest_renewal());
         let longest_silence = |client: &ClientSetup| {
             let turn = client.work + self.workload.hold() + round_trip * 3;
             match client.renewing {

@@ -6,6 +6,7 @@
 mod ending;
 mod faults;
 mod injection;
+mod outages;
 mod polling;
 
 use std::sync::Arc;
@@ -26,6 +27,7 @@ use super::storage::Storage;
 use super::time::{Duration, Time};
 use super::workload::{Progress, Workload};
 pub use injection::{Activity, InjectionPoint, Onset};
+use outages::Outages;
 
 /// All that never changes during a run.
 #[derive(PartialEq, Eq, Debug)]
@@ -50,8 +52,7 @@ pub struct World {
     clients: Vec<Client>,
     attempts: [Attempt; ClientId::MOST],
     progress: Progress,
-    /// How many outages the lock service is in at the same time.
-    outages: u8,
+    outages: Outages,
     /// How many steps the run has taken.
     steps: u32,
 }
@@ -80,7 +81,7 @@ impl World {
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
             storage: Storage::new(setup.check),
             progress: Progress::new(setup.workload),
-            outages: 0,
+            outages: Outages::default(),
             steps: 0,
             attempts: [Attempt::FIRST; ClientId::MOST],
             clients: Vec::with_capacity(clients.into()),
@@ -189,7 +190,6 @@ impl World {
             self.note_fault();
         }
         match (to, from) {
-            (Node::Server(_), _) if self.outages > 0 => {}
             (Node::Client(id), _) => {
                 self.with_client(id, observer, |client, context| {
                     client.receive(from, message, context)
@@ -197,8 +197,12 @@ impl World {
             }
             (Node::Server(server), Node::Client(client)) => {
                 self.with(observer, |actors, context| {
-                    if let Message::Request { request, asked } = message {
-                        actors.service.request(server, client, request, asked, context);
+                    let Message::Request { request, asked } = message else { return };
+                    match actors.outages.form() {
+                        None => actors.service.request(server, client, request, asked, context),
+                        Some(form) => {
+                            actors.service.turn_away(form, server, client, asked, context)
+                        }
                     }
                 })
             }
@@ -263,7 +267,7 @@ struct Actors<'a> {
     service: &'a mut LockService,
     storage: &'a mut Storage,
     clients: &'a mut Vec<Client>,
-    outages: &'a mut u8,
+    outages: &'a mut Outages,
 }
 
 impl Actors<'_> {
@@ -278,7 +282,7 @@ impl Actors<'_> {
     /// know.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
-        let vouched = self.service.vouches_for(&write).filter(|_| *self.outages == 0);
+        let vouched = self.service.vouches_for(&write).filter(|_| self.outages.form().is_none());
         let Some(verdict) = self.storage.write(write, vouched) else {
             context.emit(Node::Storage, EventKind::WriteWaits { client });
             return;

@@ -62,8 +62,8 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The leader could not renew its Lease within RenewDeadline, so it stopped on purpose. The default is 10 s. A restart of the control plane can take longer.",
         run: "library=client-go&scenario=outage&pause=60",
         fixes: &[(
-            "Raise RenewDeadline above your longest outage, and LeaseDuration with it: 70 s and 75 s cover one minute, with a margin. The price: after a crash, the takeover can take more than 75 s.",
-            "library=client-go&scenario=outage&lease=75&pause=60&deadline=70",
+            "Raise RenewDeadline to twice your longest outage, since a request that hangs uses up half of it. Raise LeaseDuration with it: 130 s and 140 s cover one minute. The price: after a crash, the takeover can take more than 140 s.",
+            "library=client-go&scenario=outage&lease=140&pause=60&deadline=130",
         )],
         incidents: &[],
         reports: &["Mellanox/network-operator/pull/3256", "rabbitmq/cluster-operator/issues/1083"],

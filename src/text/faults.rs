@@ -29,7 +29,12 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
             ("a client’s clock that is set back", Some("A client’s clock is set back"))
         }
         FaultKind::Split => ("an old server that lives on", Some("An old server lives on")),
-        FaultKind::Outage => ("an outage of the lock service", Some("An outage ends")),
+        FaultKind::Outage => ("an outage in which requests hang", Some("An outage ends")),
+        FaultKind::Refuse => {
+            ("an outage in which requests are refused", Some("A refusal of requests ends"))
+        }
+        FaultKind::Forget => ("a restart of all lock servers", Some("A restart ends")),
+        FaultKind::Leak => ("a release that fails for good", None),
         FaultKind::Hang => ("work that hangs", Some("A hang ends")),
         FaultKind::Stop => ("a shutdown of a client", None),
         FaultKind::Revoke => ("a lock that is taken away", None),
@@ -99,6 +104,12 @@ pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
             format!("{service} fails over while {who} stays with the old server{lasting}")
         }
         FaultKind::Outage => format!("{who} {is} down{lasting}"),
+        FaultKind::Refuse => format!("{who} {} requests{lasting}", verb("refuses", "refused")),
+        FaultKind::Forget => {
+            format!("{who} {}, and {is} down{lasting}", verb("restarts", "restarted"))
+        }
+        FaultKind::Leak if is_past => format!("{who}’s release failed"),
+        FaultKind::Leak => format!("{who}’s releases fail{lasting}"),
         FaultKind::Hang => format!("{who}’s work {}{lasting}", verb("hangs", "hung")),
         FaultKind::Stop => format!("{who} {is} shut down"),
         FaultKind::Revoke => format!("the lock {is} taken from {who}"),
@@ -128,7 +139,10 @@ pub fn fault_choice(fault: &Fault) -> String {
         FaultKind::Restart => "dies, and forgets its locks".into(),
         FaultKind::Failover => "fails, and another server takes over".into(),
         FaultKind::Split => "misses a failover, and stays with the old server".into(),
-        FaultKind::Outage => "is down, with all servers".into(),
+        FaultKind::Outage => "is down, and requests hang".into(),
+        FaultKind::Refuse => "is down, and refuses requests".into(),
+        FaultKind::Forget => "restarts, with all servers".into(),
+        FaultKind::Leak => "fails to release the lock".into(),
         FaultKind::Hang => "hangs in its work".into(),
         FaultKind::Stop => "is shut down".into(),
         FaultKind::Revoke => "has its lock taken away".into(),

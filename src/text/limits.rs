@@ -5,7 +5,7 @@ use super::phrases::seconds;
 use super::services::service_words;
 use crate::analysis::limits::{LeaseOffer, Limit, Limits, Loss, NoLimit, Report, covers};
 use crate::link::Params;
-use crate::sim::{Duration, Policy, WorkloadKind};
+use crate::sim::{Duration, OutageForm, Policy, WorkloadKind};
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
@@ -52,6 +52,15 @@ fn answer(limit: Limit, unbounded: &str, say: impl Fn(Duration) -> String) -> St
         Err(NoLimit::Unbounded) => unbounded.into(),
         Err(NoLimit::Impossible) => "none".into(),
         Err(NoLimit::Unknown) => "not known".into(),
+    }
+}
+
+/// A form of outage, as a condition.
+fn condition(form: OutageForm) -> &'static str {
+    match form {
+        OutageForm::Hang => "if requests hang",
+        OutageForm::Refuse => "if requests are refused",
+        OutageForm::Forget => "if the service restarts",
     }
 }
 
@@ -113,11 +122,18 @@ impl Report {
                 && self.run_has_loss =>
             {
                 let harm = if sends { "send the e-mail twice" } else { "lose your data" };
-                format!("An outage of {} can {harm}.", in_units(outage))
+                format!("An outage of {} can {harm}.", in_units(outage.length))
             }
             _ if let Some(outage) = self.outage => {
-                let costs = if self.is_met_by(&self.own) { "never costs" } else { "can cost" };
-                format!("An outage of {} {costs} you the lock.", in_units(outage))
+                let (worst, length) = (self.own.outage().1, in_units(outage.length));
+                match (covers(worst.length, outage.length), self.is_met_by(&self.own)) {
+                    (true, _) => format!("An outage of {length} never costs you the lock."),
+                    (false, true) => format!(
+                        "An outage of {length} can cost you the lock, though not {}.",
+                        condition(outage.form)
+                    ),
+                    (false, false) => format!("An outage of {length} can cost you the lock."),
+                }
             }
             _ if sends && self.freeze.is_zero() => {
                 "With these timers and no fault, no e-mail arrives twice.".into()
@@ -171,6 +187,17 @@ impl Report {
         } else {
             ""
         };
+        let other_form = self.outage.zip(self.fitting.as_ref()).and_then(|(outage, fitting)| {
+            let (form, worst) = fitting.outage();
+            (!covers(worst.length, outage.length)).then(|| {
+                format!(
+                    " The lease that fits is enough {}, but not {}.",
+                    condition(outage.form),
+                    condition(form)
+                )
+            })
+        });
+        let warning = other_form.unwrap_or_default() + warning;
         let note = service_words(lock.service).limits.filter(|_| !lock.profile().is_pooled());
         let note = note.map(|note| format!(" {note}")).unwrap_or_default();
         (title, format!("{data}{lease}{warning}{note}"))
@@ -185,6 +212,16 @@ impl Report {
             in_units(if survives { rounded.max(self.freeze) } else { rounded })
         };
         let rounded_up = |length: Duration| in_units(length.round_up(precision(length)));
+        let (form, outage) = limits.outage();
+        let worst_form = match outage.length {
+            Ok(_) | Err(NoLimit::Impossible)
+                if limits.outages.iter().any(|(_, it)| it.length != outage.length) =>
+            {
+                format!(", {}", condition(form))
+            }
+            Ok(_) => ", of any form".into(),
+            Err(_) => String::new(),
+        };
         let loss = match limits.loss {
             Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) | Loss::ByFault(_) => "Yes",
             Loss::RuledOut => "No",
@@ -199,9 +236,10 @@ impl Report {
             },
             Row {
                 question: "Longest outage that a holder survives",
-                answer: answer(limits.outage, "any", |length| in_units(floor(length))),
-                is_bad: !covers(limits.outage.length, self.outage.unwrap_or_default()),
-                witness: Some(limits.outage.witness),
+                answer: answer(outage, "any", |length| in_units(floor(length))) + &worst_form,
+                is_bad: self.outage.is_some_and(|it| !covers(outage.length, it.length))
+                    || !limits.survives(Duration::ZERO),
+                witness: Some(outage.witness),
             },
             Row {
                 question: "Longest wait after a crash",

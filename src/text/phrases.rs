@@ -5,7 +5,8 @@ use crate::analysis::Run;
 use crate::link::schema::{LAG, PAUSE};
 use crate::link::{JobOfA, Params, Renewal, Scenario};
 use crate::sim::{
-    ClientId, Duration, Extent, Fault, FaultKind, Policy, Setup, Target, WorkloadKind, Write,
+    ClientId, Duration, Extent, Fault, FaultKind, OutageForm, Policy, Setup, Target, WorkloadKind,
+    Write,
 };
 
 /// A length with its unit: two decimals below ten seconds, one above.
@@ -100,7 +101,14 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
         }
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
-        Scenario::Outage => return format!("{} is down", service_name(params.service)),
+        Scenario::Outage => {
+            let does = match params.down {
+                OutageForm::Hang => "is down",
+                OutageForm::Refuse => "refuses requests",
+                OutageForm::Forget => "restarts, and is down",
+            };
+            return format!("{} {does}", service_name(params.service));
+        }
         Scenario::Hang => "A hangs",
         Scenario::Stop => "A is shut down",
         Scenario::Revoke => "A’s lock is taken away",

@@ -8,7 +8,7 @@ use crate::link::{
     ClockSetting, JobOfA, Key, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
     Shutdown, TokenSource, Value, faults,
 };
-use crate::sim::{Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind};
+use crate::sim::{OutageForm, Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind};
 
 /// What a key of a query is set to.
 pub fn value(key: &Key, query: &Query) -> String {
@@ -46,6 +46,11 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
             Renewal::On => "Yes",
             Renewal::Off => "No",
             Renewal::Work => "Until it sends its write",
+        },
+        name::DOWN => match OutageForm::from_word(word)? {
+            OutageForm::Hang => "Requests hang",
+            OutageForm::Refuse => "Requests are refused",
+            OutageForm::Forget => "It restarts, and forgets what it had not stored",
         },
         name::WORKLOAD => workload_name(WorkloadKind::from_word(word)?),
         name::UNLOCK => match Unlock::from_word(word)? {

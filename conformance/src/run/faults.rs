@@ -1,15 +1,16 @@
 //! Carries out the faults of a run on real processes, links and servers.
 
 use anyhow::{Result, bail};
+use lock_simulator::link::faults;
 use lock_simulator::sim::{
-    Anchor, ClientId, EventKind, Fault, FaultKind, Node, Protocol, Route, ServerId, Start, Target,
+    Anchor, ClientId, EventKind, Fault, FaultKind, Node, OutageForm, Protocol, Route, ServerId,
+    Start, Target,
 };
 
 use super::{Due, Stage};
 use crate::proxy::Proxy;
 use crate::servers::Servers;
 use crate::time::{Stamp, real};
-use lock_simulator::link::faults;
 
 impl Stage {
     fn note(&mut self, actor: Node, kind: EventKind) {
@@ -26,7 +27,11 @@ impl Stage {
 
     /// Begins or ends an outage. Redis runs on behind cut links, so that a witness sees its keys end.
     async fn set_down(&mut self, is_down: bool) -> Result<()> {
-        let what = if is_down { EventKind::OutageBegan } else { EventKind::OutageEnded };
+        let what = if is_down {
+            EventKind::OutageBegan { form: OutageForm::Hang }
+        } else {
+            EventKind::OutageEnded
+        };
         self.note(Node::Server(ServerId::FIRST), what);
         match &*self.servers.lock().await {
             Servers::Etcd(etcd) => etcd.freeze_followers(is_down)?,

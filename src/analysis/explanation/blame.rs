@@ -1,9 +1,11 @@
 //! What a run shows of the causes of a harm.
 
-use crate::analysis::diagnosis::{Cause, without};
+use crate::analysis::diagnosis::{Cause, does_harm, without};
 use crate::analysis::run::{DelayedMessage, Run, Turn};
 use crate::link::{Key, schema};
-use crate::sim::{ClientId, Ended, EventKind, Fault, RenewMode, Target, Trace};
+use crate::sim::{
+    ClientId, Ended, EventKind, Fault, Outcome, Property, RenewMode, Setup, Target, Trace,
+};
 
 /// Some causes, in the order in which they are told.
 #[derive(Clone, PartialEq, Debug)]
@@ -60,7 +62,7 @@ pub enum CarelessRenewal {
 }
 
 impl Blame {
-    pub(super) fn of(run: &Run, causes: &[Cause]) -> Blame {
+    pub(super) fn of(run: &Run, harm: Property, causes: &[Cause]) -> Blame {
         let is_masked = |fault: Fault| {
             let rest = without(&run.params, &[Cause::Fault(fault)]);
             causes.len() > 1 && Trace::of(rest.setup()).events == run.trace.events
@@ -69,7 +71,9 @@ impl Blame {
         for &cause in causes.iter().rev() {
             match cause {
                 Cause::Fault(fault) if is_masked(fault) => blame.masked.push(fault),
-                Cause::Fault(fault) => blame.struck.push(of_fault(run, fault)),
+                Cause::Fault(fault) => {
+                    blame.struck.push(of_fault(run, decisive_part(run, harm, fault)))
+                }
                 Cause::Setting(key) => blame.struck.push(of_setting(run, key)),
             }
         }
@@ -79,6 +83,16 @@ impl Blame {
         }
         blame
     }
+}
+
+/// The fault, or a part of it that would have done the same harm.
+fn decisive_part(run: &Run, harm: Property, fault: Fault) -> Fault {
+    let is_enough = |milder: &Fault| {
+        let faults =
+            run.setup().faults.filter_map(|_, it| Some(if it == fault { *milder } else { it }));
+        does_harm(harm, &Outcome::of(Setup { faults, ..*run.setup() }))
+    };
+    fault.milder().filter(is_enough).unwrap_or(fault)
 }
 
 fn of_fault(run: &Run, fault: Fault) -> Culprit {

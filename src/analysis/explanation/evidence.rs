@@ -119,6 +119,8 @@ pub enum Stranded {
     InPool,
     /// The lock of this client has no expiry.
     NoExpiry(ClientId),
+    /// The release of this client has failed, and its library keeps the lock alive.
+    Leaked(ClientId),
     /// This client hangs, and its library renews the lease.
     Renewed(ClientId),
 }
@@ -239,6 +241,9 @@ fn stranded(run: &Run) -> Option<Stranded> {
     let id = run.turns.last().filter(|turn| turn.span.to == NEVER)?.client;
     if run.setup().profile().is_pooled() {
         return Some(Stranded::InPool);
+    }
+    if run.client_at(id, NEVER).leaked.is_some() {
+        return Some(Stranded::Leaked(id));
     }
     if !run.setup().profile().expires() {
         return Some(Stranded::NoExpiry(id));

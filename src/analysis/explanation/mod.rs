@@ -62,7 +62,8 @@ pub fn explain(run: &Run) -> Explanation {
         Some(finding) => {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
             conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
-            let conditions = (!conditions.is_empty()).then(|| Blame::of(run, &conditions));
+            let conditions =
+                (!conditions.is_empty()).then(|| Blame::of(run, finding.harm, &conditions));
             Account::Harm { case: case(run, finding).into(), conditions }
         }
         None if *class == OutcomeClass::Incomplete => Account::Unknown,
@@ -73,7 +74,7 @@ pub fn explain(run: &Run) -> Explanation {
 }
 
 fn case(run: &Run, finding: &Finding) -> Case {
-    let blame = Blame::of(run, &finding.causes);
+    let blame = Blame::of(run, finding.harm, &finding.causes);
     let outlasts_lease = finding.harm != Property::Stuck
         && blame.masked.is_empty()
         && finding.causes.iter().all(takes_time)

@@ -56,7 +56,7 @@ impl Demand {
         let custom = params.as_custom();
         let freeze = if params.is_pause_freeze() { params.pause } else { Duration::ZERO };
         let (disruption, length) = match params.scenario == Scenario::Outage {
-            true => (Disruption::Outage, params.pause),
+            true => (Disruption::Outage(params.down), params.pause),
             false => (Disruption::Freeze, freeze),
         };
         let timers = || params.setup().client_ids().map(|client| custom.starts.of(client));
@@ -87,7 +87,7 @@ impl Demand {
             let must_move =
                 own <= needed || latest < own && lease < lock.lease || refusal(&lock).is_some();
             latest != own
-                && (self.disruption == Disruption::Outage
+                && (self.disruption.is_outage()
                     || lock.profile().is_timed_by_waiters() && must_move)
         };
         let deadline = lock.deadline.is_some_and(moves).then_some(latest);

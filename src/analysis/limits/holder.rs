@@ -7,10 +7,10 @@ use super::{
     A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, slowest, with_fault,
     with_shared_connection,
 };
-use crate::link::{JobOfA, Params, ranges};
+use crate::link::{JobOfA, Params, Renewal, Starts, ranges};
 use crate::sim::{
-    Anchor, Duration, Ended, Event, EventKind, Fault, Node, Observer, Protocol, Renewing,
-    SLOWEST_SEED, Skip, Start, Time, World,
+    Anchor, Duration, Ended, Event, EventKind, Fault, Node, Observer, OutageForm, Protocol,
+    ReleaseMode, Renewing, SLOWEST_SEED, Skip, Start, Time, World,
 };
 
 /// How many starts are tried in a run. Only a holder that renews very often has more steps, and
@@ -21,15 +21,19 @@ const MOST_STRIKES: u32 = 400;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Disruption {
     Freeze,
-    Outage,
+    Outage(OutageForm),
 }
 
 impl Disruption {
     fn lasting(self, length: Duration) -> Fault {
         match self {
             Disruption::Freeze => Fault::pause(A, length),
-            Disruption::Outage => Fault::outage(length),
+            Disruption::Outage(form) => form.lasting(length),
         }
+    }
+
+    pub fn is_outage(self) -> bool {
+        self != Disruption::Freeze
     }
 }
 
@@ -101,11 +105,11 @@ impl Holder {
             !lock.jitter.is_zero() && run.setup().clients[A].renewing == Renewing::UntilWrite;
         let blocked = if is_blocked { run.latency * 2 } else { Duration::ZERO };
         // A lease that began sooner can end just before the last try in an outage.
-        let may_miss_try = disruption == Disruption::Outage && !lock.jitter.is_zero();
+        let may_miss_try = disruption.is_outage() && !lock.jitter.is_zero();
         let last_try = if may_miss_try { run.setup().renewal_timeout() } else { Duration::ZERO };
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
-            Protocol::Sessions(rules) if disruption == Disruption::Outage => {
+            Protocol::Sessions(rules) if disruption.is_outage() => {
                 rules.connection.longest_reconnect()
             }
             Protocol::Sessions(_)
@@ -135,6 +139,13 @@ impl Holder {
             return (
                 Err(NoLimit::Impossible),
                 Strike { run: with_shared_connection(worst.run), ..worst },
+            );
+        }
+        if is_freed_by_predecessor(worst.run) {
+            let starts = Starts::default().with(B, Duration::ZERO).with(A, MICROSECOND);
+            return (
+                Err(NoLimit::Impossible),
+                Strike { run: Params { starts, ..worst.run }, ..worst },
             );
         }
         for &run in &self.runs {
@@ -240,11 +251,19 @@ impl Holder {
     }
 }
 
+/// Whether each holder releases only after its lease, and then frees the lock of the next one.
+fn is_freed_by_predecessor(run: Params) -> bool {
+    let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.keeps_hold);
+    let next_holder =
+        run.profile().granted_lease.max(run.setup().workload.period().unwrap_or_default());
+    is_naive && run.renewal() != Renewal::On && run.hold + run.latency * 2 > next_holder
+}
+
 /// The run, shifted so that the first or the last lease of A ends just before a tick.
 fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
     let first = run.starts.of(A) + run.profile().finite_lease();
     // In an outage it is the client's library that looks, and it counts from the answer.
-    let way = run.latency * if disruption == Disruption::Outage { 2 } else { 1 };
+    let way = run.latency * if disruption.is_outage() { 2 } else { 1 };
     // A holder that begins again has lost its lock, and a leader may do that for hours.
     let (mut world, mut events) = (World::new(without_waiter(run).setup()), Vec::new());
     let begins_again = |it: &Event| it.client() == Some(A) && it.kind == EventKind::StartedOver;
@@ -310,7 +329,7 @@ impl Observer for LeaseMonitor {
             EventKind::PromiseOver if self.is_timed_by_waiters => Some(false),
             EventKind::Lingers { .. } => Some(true),
             // The work is done, whenever the release gets through.
-            EventKind::Releasing if self.disruption == Disruption::Outage => Some(true),
+            EventKind::Releasing if self.disruption.is_outage() => Some(true),
             EventKind::GaveUp { .. }
             | EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. }
             | EventKind::LearnedLoss { .. }

@@ -14,8 +14,8 @@ pub use loss::Loss;
 use crate::library::{Library, refusal};
 use crate::link::{Params, Renewal, Scenario, ServiceOption, Starts, ranges};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, FaultList, Guarantee, Outcome, Protocol, ReleaseMode,
-    Time, World,
+    Anchor, ClientId, Duration, EventKind, Fault, FaultList, Guarantee, OutageForm, Outcome,
+    Protocol, ReleaseMode, Start, Time, World,
 };
 use advice::Demand;
 use holder::{Disruption, Holder};
@@ -52,12 +52,22 @@ pub struct Limits {
     pub lease: Duration,
     /// The longest freeze that never costs the lock, in whole milliseconds.
     pub freeze: Limit,
-    /// The longest outage of the lock service that a holder always survives, in whole milliseconds.
-    pub outage: Limit,
+    /// For each form of outage that the service can have, the longest that a holder always
+    /// survives, in whole milliseconds.
+    pub outages: Vec<(OutageForm, Limit)>,
     /// The longest time from the holder's crash until the next client has the lock.
     pub takeover: Limit,
     /// Whether one fault can lose data.
     pub loss: Loss,
+}
+
+/// An outage that the reader expects.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Outage {
+    /// What it does to requests and to locks.
+    pub form: OutageForm,
+    /// How long it lasts.
+    pub length: Duration,
 }
 
 /// The answers for the lock of a link.
@@ -77,7 +87,7 @@ pub struct Report {
     /// If no lease fits: one that fits once the holder renews it. It is the reader's, if that does.
     pub with_renewal: Option<Duration>,
     /// The reader's outage, if that is the scenario. The lease then has to fit it, and not a freeze.
-    pub outage: Option<Duration>,
+    pub outage: Option<Outage>,
     /// Whether the link's own run loses data, or sends an e-mail twice.
     pub run_has_loss: bool,
     /// That lease, with the settings that move with it.
@@ -146,7 +156,7 @@ impl Report {
     /// Whether these limits cover the reader's freeze, or the reader's outage.
     pub fn is_met_by(&self, limits: &Limits) -> bool {
         limits.survives(self.freeze)
-            && self.outage.is_none_or(|it| covers(limits.outage.length, it))
+            && self.outage.is_none_or(|it| covers(limits.outage_of(it.form).length, it.length))
     }
 
     fn unknown(lock: Params, freeze: Duration, library: Option<&'static Library>) -> Report {
@@ -159,7 +169,15 @@ impl Report {
         let lease = lock.profile().granted_lease;
         Report {
             freeze,
-            own: Limits { lease, freeze: unknown, outage: unknown, takeover: unknown, loss },
+            own: Limits {
+                lease,
+                freeze: unknown,
+                outages: OutageForm::possible(&lock.profile())
+                    .map(|form| (form, unknown))
+                    .collect(),
+                takeover: unknown,
+                loss,
+            },
             lease: unknown,
             fitting: None,
             is_worse_for_run: false,
@@ -210,7 +228,8 @@ impl Report {
             lease: Limit { length: advice.map(|it| it.lease).ok_or(NoLimit::Impossible), witness },
             fitting: advice.map(|_| Limits::of(advised, params.starts, freeze)),
             with_renewal: renewed.map(|it| it.lease.max(lock.lease.finite().unwrap_or_default())),
-            outage: (demand.disruption == Disruption::Outage).then_some(demand.length),
+            outage: (demand.disruption.is_outage())
+                .then_some(Outage { form: given.down, length: demand.length }),
             advice,
             run_has_loss,
             library,
@@ -227,7 +246,12 @@ fn has_grace(lock: &Params) -> bool {
     matches!(lock.profile().protocol, Protocol::Sessions(rules) if !rules.grace.is_zero())
 }
 
-fn longest_outage(lock: Params) -> Limit {
+fn longest_outage(lock: Params, form: OutageForm) -> Limit {
+    if form == OutageForm::Forget {
+        // The lock is gone as the servers stop, however soon they are back.
+        let restart = form.lasting(Duration::from_millis(100)).starting(Start::on(A, Anchor::Work));
+        return Limit { length: Err(NoLimit::Impossible), witness: with_fault(lock, restart) };
+    }
     // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
     // on the timing of the waiters, and the runs of a holder leave those out.
     if lock.release == ReleaseMode::Naive
@@ -236,7 +260,7 @@ fn longest_outage(lock: Params) -> Limit {
     {
         return Limit { length: Err(NoLimit::Unknown), witness: lock };
     }
-    Holder::new(lock, Disruption::Outage).limit().0
+    Holder::new(lock, Disruption::Outage(form)).limit().0
 }
 
 /// Whether one lease, or one deadline, has so many tries to renew that runs would be cut short. Trying
@@ -262,10 +286,31 @@ impl Limits {
         Limits {
             lease: lock.profile().granted_lease,
             freeze: longest,
-            outage: longest_outage(lock),
+            outages: OutageForm::possible(&lock.profile())
+                .map(|form| (form, longest_outage(lock, form)))
+                .collect(),
             takeover: takeover::longest(lock),
             loss: loss::find(lock, starts, worst, freeze),
         }
+    }
+
+    /// The longest outage of any form that a holder always survives, and the form that allows no
+    /// more. Of equally bad forms, it is the first.
+    pub fn outage(&self) -> (OutageForm, Limit) {
+        let rank = |limit: &Limit| match limit.length {
+            Err(NoLimit::Impossible) => (0, Duration::ZERO),
+            Err(NoLimit::Unknown) => (1, Duration::ZERO),
+            Ok(length) => (2, length),
+            Err(NoLimit::Unbounded) => (2, Duration::FOREVER),
+        };
+        let worst = self.outages.iter().copied().min_by_key(|(_, limit)| rank(limit));
+        worst.unwrap_or((OutageForm::Hang, Limit { length: Err(NoLimit::Unknown), ..self.freeze }))
+    }
+
+    /// The limit for one form. A service that stores its locks only refuses while it restarts.
+    pub fn outage_of(&self, form: OutageForm) -> Limit {
+        let of = |form| self.outages.iter().find(|(own, _)| *own == form).map(|(_, limit)| *limit);
+        of(form).or(of(OutageForm::Refuse)).unwrap_or(self.outage().1)
     }
 
     /// Whether a freeze of this length never costs the lock.

@@ -30,6 +30,11 @@ pub enum FaultMoment {
         /// Whether it releases what it has.
         releases: bool,
     },
+    /// Its release has failed for good.
+    ReleaseFailed {
+        /// Whether its library keeps the lock alive.
+        is_kept: bool,
+    },
     /// A message from it, or to it, is held up or lost.
     Strayed {
         /// The message, and what happens to it.
@@ -127,6 +132,7 @@ impl FaultMoment {
             EventKind::Crashed => {
                 FaultMoment::Crashed { has_lock: got.is_some() && run.has_lock(me, at) }
             }
+            EventKind::ReleaseFailed { is_kept } => FaultMoment::ReleaseFailed { is_kept },
             EventKind::Hung => FaultMoment::Hung,
             EventKind::Recovered => FaultMoment::Recovered,
             EventKind::Stopped { releases } => FaultMoment::Stopped { releases },

@@ -2,7 +2,7 @@
 
 use super::history::History;
 use crate::analysis::run::Casualty;
-use crate::sim::{ClientId, Duration, Ended, Event, EventKind, Ppm};
+use crate::sim::{ClientId, Duration, Ended, Event, EventKind, OutageForm, Ppm};
 
 /// A fault of a lock server begins or ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,8 +56,12 @@ pub enum ServerMoment {
     },
     /// It takes part again.
     Up,
-    /// The service answers nobody, and forgets nothing.
+    /// The service serves nobody.
     OutageBegan {
+        /// What that does to requests and to locks.
+        form: OutageForm,
+        /// Who loses the lock by it.
+        casualty: Option<Casualty>,
         /// The time until it answers again, if it ever does.
         length: Option<Duration>,
     },
@@ -90,9 +94,11 @@ impl ServerMoment {
                 ServerMoment::Down { length: until(EventKind::ServerUp) }
             }
             EventKind::ServerUp => ServerMoment::Up,
-            EventKind::OutageBegan => {
-                ServerMoment::OutageBegan { length: until(EventKind::OutageEnded) }
-            }
+            EventKind::OutageBegan { form } => ServerMoment::OutageBegan {
+                form,
+                casualty: run.casualty(at),
+                length: until(EventKind::OutageEnded),
+            },
             EventKind::OutageEnded => ServerMoment::OutageEnded,
             _ => return None,
         })

@@ -66,6 +66,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
             EventKind::Releasing | EventKind::Lingers { .. } => {
                 client.released.get_or_insert(at);
             }
+            EventKind::ReleaseFailed { is_kept: true } => client.leaked = Some(at),
             EventKind::Finished => client.over = at,
             EventKind::StartedOver => tries.push(std::mem::replace(&mut client, idle(id, at))),
             EventKind::Delayed { route, topic, by } => {
@@ -103,6 +104,7 @@ fn idle(id: ClientId, from: Time) -> ClientAttempt {
         skipped: None,
         stopped: None,
         released: None,
+        leaked: None,
         cuts: Vec::new(),
         delays: Vec::new(),
         clocks: Vec::new(),
@@ -155,13 +157,17 @@ pub fn keys(trace: &Trace) -> Vec<ServerKey> {
 /// What happened to the lock service.
 pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     let mut service_faults: Vec<ServiceFault> = Vec::new();
+    let is_open_outage =
+        |it: &ServiceFault| it.kind == ServiceFaultKind::Outage && it.span.to == NEVER;
     for Event { at, actor, kind, .. } in &trace.events {
         let Node::Server(server) = *actor else {
             continue;
         };
         let (kind, to) = match *kind {
             EventKind::LeaderLost => (ServiceFaultKind::Leaderless, NEVER),
-            EventKind::OutageBegan => (ServiceFaultKind::Outage, NEVER),
+            // Outages that overlap end together.
+            EventKind::OutageBegan { .. } if service_faults.iter().any(is_open_outage) => continue,
+            EventKind::OutageBegan { .. } => (ServiceFaultKind::Outage, NEVER),
             EventKind::Ended { why: Ended::Revoked, .. } => (ServiceFaultKind::Revoked, *at),
             EventKind::LeaderElected | EventKind::OutageEnded => {
                 let ends = if *kind == EventKind::OutageEnded {
@@ -202,7 +208,10 @@ pub fn end(trace: &Trace, scenario: Scenario) -> Time {
     let end = cuts.chain([last, SHORTEST]).max().unwrap_or(SHORTEST);
     // A lock that stays with an idle holder is shown for longer than a lease.
     let is_stranded = !trace.setup.profile().expires()
-        || trace.events.iter().any(|it| it.kind == EventKind::Hung);
+        || trace
+            .events
+            .iter()
+            .any(|it| matches!(it.kind, EventKind::Hung | EventKind::ReleaseFailed { .. }));
     let is_scheduled = trace.setup.workload.kind().is_scheduled();
     if trace.outcome.ending == Ending::Deadlock && is_stranded && !is_scheduled {
         return end.max(trace.end);

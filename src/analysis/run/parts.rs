@@ -58,6 +58,8 @@ pub struct ClientAttempt {
     pub stopped: Option<Time>,
     /// When it had no more use for the lock.
     pub released: Option<Time>,
+    /// When its release failed, if its library then kept the lock alive.
+    pub leaked: Option<Time>,
     /// When it could not reach the lock service, or one of several servers.
     pub cuts: Vec<Partition>,
     /// Its messages that were held up or lost.
@@ -238,7 +240,7 @@ impl ClientAttempt {
     pub(crate) fn has_faults(&self) -> bool {
         let lasting = self.freezes.len() + self.hangs.len() + self.cuts.len();
         lasting + self.delays.len() + self.clocks.len() > 0
-            || self.crashed.or(self.stopped).is_some()
+            || self.crashed.or(self.stopped).or(self.leaked).is_some()
     }
 
     /// Whether it is frozen at a moment.

@@ -30,7 +30,7 @@ static GROUPS: [(&str, &[&Key]); 4] = [
         &[&schema::INTERVAL, &schema::DEADLINE, &schema::HOLD, &schema::UNLOCK, &schema::SHUTDOWN],
     ),
     ("How many clients?", &[&schema::CLIENTS]),
-    ("The network", &[&schema::LATENCY, &schema::JITTER, &schema::SEED]),
+    ("The network", &[&schema::DOWN, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
 /// The settings outside of the sentence.

@@ -92,6 +92,7 @@ fn of_fault(beat: Beat, fault: &FaultMoment) -> Beat {
         FaultMoment::Recovered => beat,
         FaultMoment::Crashed { .. }
         | FaultMoment::Hung
+        | FaultMoment::ReleaseFailed { .. }
         | FaultMoment::Stopped { .. }
         | FaultMoment::Strayed {
             message: DelayedMessage { route: Route::ToStorage, .. }, ..

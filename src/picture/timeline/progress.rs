@@ -7,21 +7,34 @@ use crate::analysis::run::{ClientAttempt, Interval, NEVER};
 use crate::picture::collision::{Near, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::Look;
-use crate::sim::WorkloadKind;
+use crate::sim::{ClientId, WorkloadKind};
 use crate::text::labels;
 
 impl Drawing<'_> {
-    /// A hollow bar while a client's work stands still.
+    /// A hollow bar while a client's work stands still, or its library keeps a lock that it is done
+    /// with.
     pub fn draw_hangs(&mut self, lane: Lane, client: &ClientAttempt) {
         for hang in &client.hangs {
-            let (from, end) = (self.x(hang.from), hang.to.min(client.done));
-            let ghost = Ink::Client(client.id, Shade::Ghost);
-            let size = (self.seen_x(end) - from, lane.height - 4.0);
-            self.rect(Layer::Bar, (from, lane.top + 2.0), size, Look::fill(ghost));
             let words = labels::hanging(client.renewals.iter().any(|at| hang.contains(*at)));
-            let label = self.in_bar(words, from, self.x(end), lane.middle(), Ink::Ink);
-            self.label(Priority::Fault, Label { ground: Ground::OverTears(ghost), ..label });
+            self.draw_hollow(
+                lane,
+                client.id,
+                Interval { to: hang.to.min(client.done), ..*hang },
+                words,
+            );
         }
+        if let Some((from, turn)) = client.leaked.zip(client.turn) {
+            let to = self.run.turns[turn].span.to.min(client.over).max(from);
+            self.draw_hollow(lane, client.id, Interval { from, to }, labels::leaking());
+        }
+    }
+
+    fn draw_hollow(&mut self, lane: Lane, client: ClientId, span: Interval, words: Vec<String>) {
+        let (from, ghost) = (self.x(span.from), Ink::Client(client, Shade::Ghost));
+        let size = (self.seen_x(span.to) - from, lane.height - 4.0);
+        self.rect(Layer::Bar, (from, lane.top + 2.0), size, Look::fill(ghost));
+        let label = self.in_bar(words, from, self.x(span.to), lane.middle(), Ink::Ink);
+        self.label(Priority::Fault, Label { ground: Ground::OverTears(ghost), ..label });
     }
 
     /// A ground behind the clients while none of them works. It is red if that is a harm.

@@ -18,6 +18,8 @@ pub struct Condition {
     pub(super) deferred: Vec<Input>,
     /// How many hangs it is in at the same time.
     pub hangs: u8,
+    /// Whether its releases fail.
+    pub leaks: bool,
     /// Whether it was told to shut down.
     pub is_stopping: bool,
 }
@@ -30,6 +32,7 @@ impl Client {
             FaultKind::Crash => self.crash(context),
             FaultKind::Hang => self.hang(context),
             FaultKind::Stop => self.stop(context),
+            FaultKind::Leak => self.condition.leaks = true,
             // These need the network or the service, so `world/faults.rs` begins and ends them.
             FaultKind::Delay
             | FaultKind::Partition
@@ -40,6 +43,8 @@ impl Client {
             | FaultKind::Back
             | FaultKind::Split
             | FaultKind::Outage
+            | FaultKind::Refuse
+            | FaultKind::Forget
             | FaultKind::Revoke => {}
         }
     }
@@ -50,6 +55,7 @@ impl Client {
             FaultKind::Pause => self.resume(context),
             FaultKind::Hang => self.end_hang(context),
             FaultKind::Crash
+            | FaultKind::Leak
             | FaultKind::Stop
             | FaultKind::Delay
             | FaultKind::Partition
@@ -60,6 +66,8 @@ impl Client {
             | FaultKind::Back
             | FaultKind::Split
             | FaultKind::Outage
+            | FaultKind::Refuse
+            | FaultKind::Forget
             | FaultKind::Revoke => {}
         }
     }
@@ -182,6 +190,21 @@ impl Client {
         }
     }
 
+    /// Its release has failed. The program does not notice, and the library is never told.
+    pub(super) fn leak(&mut self, context: &mut Context) {
+        let is_kept = self.protocol.keeps_lock() && !self.condition.is_stopping;
+        context.emit(Node::Client(self.id), EventKind::ReleaseFailed { is_kept });
+        if is_kept {
+            context.faults.note(context.now);
+            context.faults.extend_horizon(context.now);
+            (self.phase, self.hold) = (Phase::Leaking, None);
+        } else if self.condition.is_stopping {
+            self.exit(context);
+        } else {
+            self.on_released(context);
+        }
+    }
+
     /// It is told to shut down. A frozen client handles that when it wakes up, as with a signal.
     fn stop(&mut self, context: &mut Context) {
         self.take(Input::Stop, context);
@@ -195,6 +218,7 @@ impl Client {
         context.emit(Node::Client(self.id), EventKind::Stopped { releases });
         match self.phase {
             _ if !releases => self.exit(context),
+            Phase::Leaking => self.exit(context),
             Phase::Idle | Phase::StartingOver { .. } => self.on_released(context),
             Phase::Releasing | Phase::Draining | Phase::Done | Phase::Dead => {}
             Phase::Writing => self.phase = Phase::Draining,

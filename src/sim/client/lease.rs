@@ -62,6 +62,9 @@ impl Client {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
+            Some(LockEvent::Lost { .. }) if self.phase == Phase::Leaking => {
+                self.on_released(context)
+            }
             Some(LockEvent::Lost { assumed }) => {
                 if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
                     hold.lost = true;

@@ -51,6 +51,8 @@ enum Phase {
     /// Keeps the lock until its minimum hold is over.
     Lingering,
     Releasing,
+    /// Has failed to release the lock, and its library keeps that alive.
+    Leaking,
     /// Begins again when its time has come.
     StartingOver {
         at: Time,
@@ -123,11 +125,6 @@ impl Client {
         matches!(self.phase, Phase::Done | Phase::Dead)
     }
 
-    /// Whether its work stands still.
-    pub fn is_hung(&self) -> bool {
-        matches!(self.phase, Phase::Hung { .. })
-    }
-
     /// If the client has decided to write and has not done so: which write that is, from 1.
     pub fn pending_write(&self) -> Option<u32> {
         (self.phase == Phase::AboutToWrite).then_some(self.writes)
@@ -145,7 +142,7 @@ impl Client {
             | Phase::Writing
             | Phase::Draining
             | Phase::Lingering => Occupation::Working,
-            Phase::Hung { .. } => Occupation::Hung,
+            Phase::Hung { .. } | Phase::Leaking => Occupation::Hung,
             Phase::Releasing => Occupation::Releasing,
             Phase::Done | Phase::Dead => Occupation::Over,
         }
@@ -153,8 +150,9 @@ impl Client {
 
     /// Whether its library still has a valid lease, and renews it.
     pub fn keeps_renewing(&self, now: Time) -> bool {
-        self.setup.renewing != Renewing::Never
-            && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
+        self.phase == Phase::Leaking
+            || self.setup.renewing != Renewing::Never
+                && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
     }
 
     /// Whether it waits for a lock without a queue, and so asks again and again.

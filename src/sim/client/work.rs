@@ -37,8 +37,8 @@ impl Client {
     /// Its timer for the scheduled job has fired.
     pub(super) fn on_due(&mut self, period: Period, context: &mut Context) {
         if self.phase != Phase::Idle {
-            return context
-                .emit(Node::Client(self.id), EventKind::Skipped { period, why: Skip::Busy });
+            let why = if self.phase == Phase::Leaking { Skip::Leaked } else { Skip::Busy };
+            return context.emit(Node::Client(self.id), EventKind::Skipped { period, why });
         }
         if std::mem::replace(&mut self.task, Task::Cron(Some(period))).period().is_some() {
             self.begin_attempt(context);
@@ -133,9 +133,14 @@ impl Client {
     }
 
     pub(super) fn release(&mut self, context: &mut Context) {
+        let has_lock = self.hold.is_some() || self.phase == Phase::Lingering;
         self.phase = Phase::Releasing;
         context.emit(Node::Client(self.id), EventKind::Releasing);
-        self.protocol.release(context);
+        if self.condition.leaks && has_lock {
+            self.leak(context)
+        } else {
+            self.protocol.release(context)
+        }
     }
 
     /// The storage has answered the write. `None`: the connection broke before that.

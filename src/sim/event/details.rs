@@ -117,8 +117,10 @@ pub enum GaveUp {
 pub enum Skip {
     /// It asked for the lock, and did not get it.
     Refused,
-    /// The lock service did not answer in time.
+    /// The lock service did not answer in time, or only with an error.
     Unanswered,
     /// It is not done with an earlier period.
     Busy,
+    /// Its library still counts the lock of an earlier period as taken.
+    Leaked,
 }

@@ -30,7 +30,7 @@ crate::sim::choice::choices! {
         /// A failover after which one client still talks to the old server. A leader without the
         /// others can do nothing for it. A primary of Redis goes on as before.
         Split = "split",
-        /// The lock service answers nobody, and forgets nothing. A service with a leader has lost
+        /// The lock service takes requests, and never answers them. A service with a leader has lost
         /// its quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
         Outage = "outage",
         /// A client's work stands still, and its library goes on renewing. A client that is not at
@@ -40,6 +40,53 @@ crate::sim::choice::choices! {
         Stop = "stop",
         /// A client's session is killed, or its key is deleted. Nobody tells it.
         Revoke = "revoke",
+        /// An outage in which each request fails at once.
+        Refuse = "refuse",
+        /// An outage like that, after which every server has forgotten what it had not stored.
+        Forget = "forget",
+        /// A client's releases fail from now on. Its program goes on as if they had not, and so
+        /// does its library with the renewals.
+        Leak = "leak",
+    }
+}
+
+crate::sim::choice::choices! {
+    /// What an outage does to requests and to locks. Each form is a [`FaultKind`].
+    #[derive(serde::Serialize)]
+    #[serde(rename_all = "snake_case")]
+    OutageForm {
+        /// See [`FaultKind::Outage`].
+        Hang = "hang",
+        /// See [`FaultKind::Refuse`].
+        Refuse = "refuse",
+        /// See [`FaultKind::Forget`].
+        Forget = "forget",
+    }
+}
+
+impl OutageForm {
+    /// An outage of this form at the beginning of a run.
+    pub const fn lasting(self, length: Duration) -> Fault {
+        let kind = match self {
+            OutageForm::Hang => FaultKind::Outage,
+            OutageForm::Refuse => FaultKind::Refuse,
+            OutageForm::Forget => FaultKind::Forget,
+        };
+        Fault::new(kind, Target::Service, Extent::For(length))
+    }
+
+    /// The form that a kind of fault is, if it is an outage.
+    pub fn of(kind: FaultKind) -> Option<OutageForm> {
+        OutageForm::ALL.iter().copied().find(|form| form.lasting(Duration::ZERO).kind == kind)
+    }
+
+    /// The forms that differ for a service. One that stores its locks only refuses while it restarts.
+    pub fn possible(profile: &Profile) -> impl Iterator<Item = OutageForm> + use<> {
+        let is_stored = profile.stores_locks();
+        OutageForm::ALL
+            .iter()
+            .copied()
+            .filter(move |form| *form != OutageForm::Forget || !is_stored)
     }
 }
 
@@ -47,7 +94,7 @@ crate::sim::choice::choices! {
 #[derive(Clone, Copy, Debug)]
 pub struct FaultRules {
     /// An entry of the key `faults`. Its first word stands for the kind in links. The first two
-    /// letters of that word have to tell it from the other words.
+    /// letters of that word, and the target, have to tell it from the other kinds.
     pub example: &'static str,
     /// What it can hit.
     pub targets: &'static [TargetKind],
@@ -57,6 +104,8 @@ pub struct FaultRules {
     pub trials: &'static [Trial],
     /// When a search tries it without being told to.
     pub frequency: Frequency,
+    /// The fault of the whole service that is a part of it, if one is.
+    milder: Option<FaultKind>,
     /// Whether a service can have it.
     applies: fn(&Profile) -> bool,
     /// Whether a search tries it on a target.
@@ -130,6 +179,7 @@ const fn lasting(example: &'static str) -> FaultRules {
         extents: &[FOR],
         trials: &[Trial::AnyLength],
         frequency: Frequency::Rare,
+        milder: None,
         applies: |_| true,
         is_tried: |_, _| true,
         timing: Timing::Any,
@@ -211,6 +261,7 @@ impl FaultKind {
             FaultKind::Split => FaultRules {
                 trials: &[FOREVER],
                 applies: has_standby,
+                milder: Some(FaultKind::Failover),
                 ..lasting_or_permanent("split:A:1:10")
             },
             FaultKind::Outage => FaultRules {
@@ -223,6 +274,18 @@ impl FaultKind {
             }
             FaultKind::Stop => FaultRules { frequency: AgainstProgress, ..permanent("stop:A:2") },
             FaultKind::Revoke => permanent("revoke:A:3"),
+            FaultKind::Refuse => FaultRules {
+                targets: &[Service],
+                frequency: AgainstProgress,
+                ..lasting("refuse:service:7:14")
+            },
+            FaultKind::Forget => FaultRules {
+                targets: &[Service],
+                is_tried: |setup, _| !setup.profile().stores_locks(),
+                milder: Some(FaultKind::Refuse),
+                ..lasting("forget:service:7:14")
+            },
+            FaultKind::Leak => FaultRules { frequency: AgainstProgress, ..permanent("leak:A:0") },
         }
     }
 }
@@ -301,6 +364,13 @@ impl Fault {
                 .chain(anchored)
                 .all(|id| id.index() < clients.into())
             && self.target.server().is_none_or(|id| id.number() <= profile.servers)
+    }
+
+    /// The part of it that is a fault of its own, such as the failover in a split.
+    pub fn milder(&self) -> Option<Fault> {
+        let kind = self.kind.rules().milder?;
+        let extent = kind.rules().extents.first()?.with_amount(self.length());
+        Some(Fault { kind, target: Target::Service, extent, start: self.start })
     }
 
     /// Whether it still goes on after a while, if a search has not ended it. A lost message leaves

@@ -120,6 +120,16 @@ impl LockClient {
         }
     }
 
+    /// Whether the library keeps its lock alive for as long as nobody releases it.
+    pub fn keeps_lock(&self) -> bool {
+        match self {
+            LockClient::Sessions(lock) => lock.keeps_lock(),
+            LockClient::Keys(lock) => lock.keeps_lock(),
+            LockClient::Record(lock) => lock.keeps_lock(),
+            LockClient::Connection(lock) => lock.keeps_lock(),
+        }
+    }
+
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         match self {

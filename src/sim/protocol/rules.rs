@@ -49,6 +49,8 @@ pub struct SessionRules {
     pub doubt: Option<Deadline>,
     /// When the client’s library assumes that the session is lost.
     pub given_up: Deadline,
+    /// For how long a holder puts up with refused requests. `None`: they count as silence.
+    pub patience: Option<Duration>,
 }
 
 impl SessionRules {

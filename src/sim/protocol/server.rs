@@ -9,8 +9,9 @@ use super::sessions::server::Sessions;
 use crate::sim::clock::{ClientClock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, Write};
-use crate::sim::message::Request;
-use crate::sim::node::{ClientId, ServerId};
+use crate::sim::fault::OutageForm;
+use crate::sim::message::{Message, Reply, Request};
+use crate::sim::node::{ClientId, Node, ServerId};
 use crate::sim::time::{Duration, Time};
 
 /// The lock service of a run: all its servers.
@@ -175,12 +176,47 @@ impl LockService {
         }
     }
 
-    /// An outage begins or ends. Keys expire by the wall clock all the same.
-    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
+    /// An outage begins. Keys expire by the wall clock all the same.
+    pub fn begin_outage(&mut self, form: OutageForm, context: &mut Context) {
+        match (self, form) {
+            (LockService::Sessions(sessions), _) => sessions.go_down(form, context),
+            (LockService::Keys(keys), OutageForm::Forget) => keys.forget(context),
+            (LockService::Connections(server), OutageForm::Forget) => server.forget(context),
+            (
+                LockService::Keys(_) | LockService::Connections(_),
+                OutageForm::Hang | OutageForm::Refuse,
+            )
+            | (LockService::Record(_), _) => {}
+        }
+    }
+
+    /// The last outage ends.
+    pub fn end_outage(&mut self, context: &mut Context) {
         match self {
-            LockService::Sessions(sessions) => sessions.set_down(is_down, context),
+            LockService::Sessions(sessions) => sessions.come_back(context),
             LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {}
         }
+    }
+
+    /// A request arrives during an outage.
+    pub fn turn_away(
+        &self,
+        form: OutageForm,
+        server: ServerId,
+        client: ClientId,
+        asked: Time,
+        context: &mut Context,
+    ) {
+        let reply = match (form, self) {
+            (OutageForm::Refuse | OutageForm::Forget, _) => Reply::Unavailable,
+            (OutageForm::Hang, LockService::Record(_)) => Reply::Stalled,
+            // These clients ask again after a fixed time, whether their request has arrived or not.
+            (
+                OutageForm::Hang,
+                LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),
+            ) => return,
+        };
+        context.send(Node::Server(server), Node::Client(client), Message::Reply { reply, asked });
     }
 
     /// Takes the lock, or the place in the queue, away from a client.

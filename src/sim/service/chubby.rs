@@ -56,6 +56,7 @@ impl Chubby {
                 watch_outlives_session: false,
                 rechecks: true,
                 connection: Connection::Kept,
+                patience: None,
                 doubt: Some(silence(Duration::ZERO)),
                 given_up: silence(GRACE),
             }),

@@ -11,11 +11,13 @@
 //! - A holder renews after half the TTL (`Session.RenewPeriodic`). It learns of a loss only by
 //!   watching the key (`Lock.monitorLock`). That query can block for 5 min (consul#1843). Here a
 //!   holder that hears nothing gives up that long after its session can have ended.
+//! - If that query fails, `consul lock` repeats it three times, a second apart, and then gives up
+//!   (`-monitor-retry`). The Go client by itself gives up at the first error.
 //! - The token is the key's `ModifyIndex` at the grant. `LockIndex` is none: it starts again when
 //!   the key is deleted.
 //!
-//! Left out: health checks, which end the session of a failed node sooner; and errors in place of
-//! silence, at which a holder gives up within seconds. Any waiter may win: here it is the first.
+//! Left out: health checks, which end the session of a failed node sooner, and that a waiter
+//! ends at an error. Any waiter may win: here it is the first.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::sim::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
@@ -23,6 +25,7 @@ use crate::sim::time::Duration;
 
 const LOCK_DELAY: Duration = Duration::from_secs(15);
 const RETRY: Duration = Duration::from_secs(5);
+const MONITOR_RETRIES: Duration = Duration::from_secs(3);
 const BLOCKING_QUERY: Duration = Duration::from_secs(300);
 
 /// The options of Consul.
@@ -52,6 +55,7 @@ impl Consul {
                 watch_outlives_session: false,
                 rechecks: true,
                 connection: Connection::Kept,
+                patience: Some(MONITOR_RETRIES),
                 doubt: None,
                 given_up: Deadline {
                     since: Since::Heard,

@@ -64,6 +64,7 @@ impl Etcd {
                 watch_outlives_session: true,
                 rechecks: self.recheck,
                 connection: Connection::Kept,
+                patience: None,
                 doubt: None,
                 given_up: Deadline {
                     since: Since::Heard,

@@ -13,6 +13,8 @@
 //!   so (`renew`, `tryAcquireOrRenew`). The program then still has its old token.
 //! - The deadline cancels a request that is under way. So a holder gives up if it freezes during a
 //!   renewal until its deadline is over. Between two renewals, the same freeze starts no deadline.
+//! - A request that hangs times out after half the deadline (`resourcelock.NewFromKubeconfig`).
+//!   A renewal then reads the Lease, so two such requests use up the deadline.
 //! - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
 //!   once. Version 0.34 asks only its cached copy whether it is the holder, so it can clear the
 //!   name of its successor (`release`; here `release=naive`).
@@ -20,7 +22,7 @@
 //! - The Lease is stored in etcd, and survives an election there.
 //!
 //! Left out: a Lease that is deleted, two processes with one identity, the read before a release,
-//! and that a leader works on while its release hangs. In an outage, requests fail and do not hang.
+//! and that a leader works on while its release hangs.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::sim::protocol::{Protocol, RecordRules, ReleaseMode};

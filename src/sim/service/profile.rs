@@ -101,6 +101,11 @@ impl Profile {
         !matches!(self.protocol, Protocol::Connection(_))
     }
 
+    /// Whether a lock outlives a restart of all servers. No connection does.
+    pub fn stores_locks(&self) -> bool {
+        !self.forgets && self.has_lease()
+    }
+
     /// Whether the lock ends by itself if nobody renews it.
     pub fn expires(&self) -> bool {
         self.granted_lease.finite().is_some()

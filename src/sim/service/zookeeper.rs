@@ -65,6 +65,7 @@ impl ZooKeeper {
                 watch_outlives_session: false,
                 rechecks: true,
                 connection: Connection::Closed { reconnect: RECONNECT },
+                patience: None,
                 doubt: Some(silence(2)),
                 given_up: silence(4),
             }),

@@ -9,6 +9,7 @@ pub enum Occupation {
     Idle,
     Waiting,
     Working,
+    /// It does not get on with its work, but its library may keep the lock.
     Hung,
     Releasing,
     Over,

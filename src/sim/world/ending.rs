@@ -1,7 +1,7 @@
 //! When a run is over, and why. A deadlock follows from the state, never from a limit.
 
 use super::World;
-use crate::sim::client::Client;
+
 use crate::sim::event_queue::{Scheduled, Timer};
 use crate::sim::message::{Envelope, Message};
 use crate::sim::node::{ClientId, Period, ServerId};
@@ -194,7 +194,7 @@ impl Situation for World {
     }
 
     fn is_at_standstill(&self) -> bool {
-        (!self.profile().expires() || self.clients.iter().any(Client::is_hung))
+        (!self.profile().expires() || self.count(Hung) > 0)
             && self.all_are(&[Waiting, Hung, Over])
             && self.now > self.setup().last_start() + SLACK
             && !self.has_pending_fault()

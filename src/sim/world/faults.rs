@@ -5,7 +5,7 @@ use crate::sim::client::Client;
 use crate::sim::context::Context;
 use crate::sim::event::{EventKind, Observer};
 use crate::sim::event_queue::Scheduled;
-use crate::sim::fault::{Direction, Extent, Fault, FaultKind, Target};
+use crate::sim::fault::{Direction, Extent, Fault, FaultKind, OutageForm, Target};
 use crate::sim::message::Message;
 use crate::sim::node::{ClientId, Node, ServerId};
 use crate::sim::time::{Duration, Time};
@@ -18,7 +18,7 @@ impl Actors<'_> {
         let Fault { kind, target, extent, .. } = fault;
         let (mut lasts, amount) = (extent.length(), extent.amount().unwrap_or_default());
         match (kind, target) {
-            (FaultKind::Pause | FaultKind::Outage | FaultKind::Hang, _)
+            (FaultKind::Pause | FaultKind::Outage | FaultKind::Refuse | FaultKind::Hang, _)
                 if lasts == Some(Duration::ZERO) =>
             {
                 return;
@@ -58,12 +58,14 @@ impl Actors<'_> {
                 self.service.stop(server, lasts, context)
             }
             (FaultKind::Failover, Target::Service) => lasts = Some(self.service.fail_over(context)),
-            (FaultKind::Outage, Target::Service) => {
-                *self.outages += 1;
-                if *self.outages == 1 {
-                    context.emit(SERVICE, EventKind::OutageBegan);
-                    self.service.set_down(true, context);
+            (_, Target::Service) if let Some(form) = OutageForm::of(kind) => {
+                if self.outages.begin(form) {
+                    context.emit(SERVICE, EventKind::OutageBegan { form });
                 }
+                let keeps_locks =
+                    form == OutageForm::Forget && self.constants.profile.stores_locks();
+                self.service
+                    .begin_outage(if keeps_locks { OutageForm::Refuse } else { form }, context);
             }
             (FaultKind::Split, Target::Client(id)) => {
                 if !self.service.split(id, lasts, context) {
@@ -103,11 +105,11 @@ impl Actors<'_> {
                 self.service.recover(context);
                 self.retry_writes(context);
             }
-            (FaultKind::Outage, _) => {
-                *self.outages -= 1;
-                if *self.outages == 0 {
+            (_, Target::Service) if let Some(form) = OutageForm::of(kind) => {
+                self.outages.end(form);
+                if self.outages.form().is_none() {
                     context.emit(SERVICE, EventKind::OutageEnded);
-                    self.service.set_down(false, context);
+                    self.service.end_outage(context);
                     self.retry_writes(context);
                 }
             }

@@ -166,3 +166,8 @@ pub fn speech(thought: Thought) -> &'static [&'static str] {
         Thought::StillMine => &["Still mine!"],
     }
 }
+
+/// A client whose library keeps a lock that it could not release.
+pub fn leaking() -> Forms {
+    forms(["its release failed, its library keeps the lock", "its release failed", "no release"])
+}

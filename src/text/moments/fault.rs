@@ -15,6 +15,16 @@ impl Narrator<'_> {
             FaultMoment::Woke(_) => format!("{me} wakes up and goes on."),
             FaultMoment::Crashed { .. } => format!("{me} crashes, and does not come back."),
             FaultMoment::Hung => format!("{me}’s work hangs. Its library does not notice."),
+            FaultMoment::ReleaseFailed { is_kept } => {
+                let then = match is_kept {
+                    true if self.setup.profile().has_lease() => {
+                        "Its library goes on renewing the lease."
+                    }
+                    true => "Its connection keeps the lock.",
+                    false => "It does not try again.",
+                };
+                format!("{me}’s release fails. {then}")
+            }
             FaultMoment::Recovered => format!("{me}’s work goes on."),
             FaultMoment::Stopped { releases: true } => format!("{me} is shut down in good order."),
             FaultMoment::Stopped { releases: false } => {
@@ -91,9 +101,10 @@ impl Narrator<'_> {
                 let message = capital(&message_name(me, route, topic, self.setup));
                 format!("{message} is held up for {}.", seconds(by))
             }
-            FaultMoment::Recovered | FaultMoment::Stopped { .. } | FaultMoment::Strayed { .. } => {
-                self.log_fault(me, moment)
-            }
+            FaultMoment::Recovered
+            | FaultMoment::ReleaseFailed { .. }
+            | FaultMoment::Stopped { .. }
+            | FaultMoment::Strayed { .. } => self.log_fault(me, moment),
             FaultMoment::CutOff { reach, .. } => {
                 let all = number(self.setup.servers().into());
                 match reach? {

@@ -3,7 +3,7 @@
 use super::{Narrator, lasting};
 use crate::analysis::moment::ServerMoment;
 use crate::analysis::run::Casualty;
-use crate::sim::{Protocol, ServerId};
+use crate::sim::{OutageForm, Protocol, ServerId};
 use crate::text::names::{capital, exact, grouped, server_name, too_early};
 use crate::text::phrases::number;
 
@@ -66,8 +66,16 @@ impl Narrator<'_> {
                 format!("{name} is down{}, and forgets everything.", lasting(length))
             }
             ServerMoment::Up => format!("{name} is back."),
-            ServerMoment::OutageBegan { length } => {
-                format!("{service} answers nobody{}, and forgets nothing.", lasting(length))
+            ServerMoment::OutageBegan { form, length, .. } => {
+                let how = match form {
+                    OutageForm::Hang => "Requests hang, and are never answered.",
+                    OutageForm::Refuse => "Each request fails at once.",
+                    OutageForm::Forget if profile.stores_locks() => {
+                        "It restarts, and has stored its locks."
+                    }
+                    OutageForm::Forget => "It restarts, and has not stored its locks.",
+                };
+                format!("{service} is down{}. {how}", lasting(length))
             }
         }
     }
@@ -121,9 +129,15 @@ impl Narrator<'_> {
                 };
                 format!("{} {what}.", capital(&server_name(server, self.setup)))
             }
-            ServerMoment::OutageBegan { .. } => {
-                format!("{service} is down. Nobody gets an answer.")
-            }
+            ServerMoment::OutageBegan { form, casualty, .. } => match (form, casualty) {
+                (OutageForm::Hang, _) => format!("{service} is down. Nobody gets an answer."),
+                (OutageForm::Forget, Some(it)) => {
+                    format!("{service} restarts, and forgets {}’s lock.", it.client)
+                }
+                (OutageForm::Refuse | OutageForm::Forget, _) => {
+                    format!("{service} is down. Each request fails at once.")
+                }
+            },
             ServerMoment::OutageEnded => format!("{service} answers again."),
             ServerMoment::SteppedDown { .. } | ServerMoment::Up => return None,
         })

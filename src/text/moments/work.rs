@@ -76,8 +76,9 @@ impl Narrator<'_> {
             WorkMoment::Skipped { period, why } => {
                 let why = match why {
                     Skip::Refused => "it does not get the lock",
-                    Skip::Unanswered => "it gets no answer in time",
+                    Skip::Unanswered => "it cannot reach the lock service",
                     Skip::Busy => "it is still busy",
+                    Skip::Leaked => "its library still counts the lock as taken",
                 };
                 format!("{me} skips job {period}: {why}.")
             }
@@ -126,8 +127,9 @@ impl Narrator<'_> {
             WorkMoment::Skipped { period, why } => {
                 let why = match why {
                     Skip::Refused => "does not get the lock",
-                    Skip::Unanswered => "gets no answer",
+                    Skip::Unanswered => "cannot reach the lock service",
                     Skip::Busy => "is still busy",
+                    Skip::Leaked => "never got rid of the old lock",
                 };
                 format!("{me} {why}, and skips job {period}.")
             }

@@ -63,6 +63,9 @@ fn fault(fault: &Fault, effect: Effect, setup: &Setup) -> String {
         (FaultKind::Revoke, Target::Client(client), Effect { was_revoked: false, .. }) => {
             format!("{client} was thrown out by {}", service_name(setup.service.kind()))
         }
+        (FaultKind::Forget, _, Effect { forgotten: Some(client), .. }) => {
+            format!("{} restarted and forgot {client}’s lock", service_name(setup.service.kind()))
+        }
         (FaultKind::Failover, _, Effect { forgotten: Some(client), .. }) => {
             format!("{clause} and forgot {client}’s lock")
         }

@@ -120,6 +120,9 @@ pub fn price(case: &Case) -> &'static str {
 pub fn stranded(stranded: Stranded) -> String {
     match stranded {
         Stranded::InPool => " The lock stays until the pool closes its connection.".into(),
+        Stranded::Leaked(client) => {
+            format!(" {client}’s library keeps the lock for as long as {client} lives.")
+        }
         Stranded::NoExpiry(client) => format!(" {client}’s lock never expires."),
         Stranded::Renewed(client) => format!(" {client}’s library keeps renewing the lease."),
     }

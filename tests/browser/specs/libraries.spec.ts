@@ -27,10 +27,10 @@ test("a symptom leads to settings that can be copied and applied, also on a phon
   await page.goto("incidents.html");
   await page.getByRole("link", { name: "Enter your own values" }).first().click();
   await expect(page.getByRole("textbox", { name: "RenewDeadline" })).toBeInViewport();
-  await expect(page.locator(".limits .code")).toContainText("RenewDeadline: 61 * time.Second");
+  await expect(page.locator(".limits .code")).toContainText("RenewDeadline: 120 * time.Second");
   await page.getByRole("button", { name: /^Use a lease of .* and a deadline/ }).click();
   await expect(page.locator("#limits-summary")).toContainText("never costs you the lock");
-  await expect(page.getByRole("textbox", { name: "RenewDeadline" })).toHaveValue("61");
+  await expect(page.getByRole("textbox", { name: "RenewDeadline" })).toHaveValue("120");
   expect(await axe(page, "#own")).toEqual([]);
   expect(await scrollsSideways(page)).toBe(false);
   expect(heard).toEqual([]);

@@ -5,8 +5,8 @@ use lock_simulator::analysis::search::Search;
 use lock_simulator::library::refusal;
 use lock_simulator::link::{Bounds, Params, Starts};
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutcomeClass, Property, Protocol,
-    ServiceKind, Skip, Start, Time, WorkloadKind, World,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutageForm, OutcomeClass,
+    Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
 };
 use proptest::prelude::any;
 
@@ -31,6 +31,8 @@ fn locks() -> impl Iterator<Item = Params> {
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
         "lease=120&renew=off&latency=2420&jitter=3931",
         "workload=leader&lease=1.5&obey=on&again=on&work=3&interval=2.1&deadline=0.35&jitter=250",
+        "service=chubby&renew=on&latency=1765.978&jitter=92",
+        "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
     sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
 }
@@ -99,8 +101,8 @@ fn assert_survives_freeze(params: &Params, length: Duration, runs: usize) {
     }
 }
 
-fn assert_survives_outage(params: &Params, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(params, Fault::outage(length), runs) {
+fn assert_survives_outage(params: &Params, form: OutageForm, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(params, form.lasting(length), runs) {
         let own = |is: fn(EventKind) -> bool| {
             trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
         };
@@ -130,7 +132,10 @@ fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
 
 #[test]
 fn a_freeze_can_begin_just_before_a_renewal() {
-    assert_eq!(answers("work=40&pause=12&lease=10"), ["6.6 s", "6.5 s", "10.6 s", "Yes"]);
+    assert_eq!(
+        answers("work=40&pause=12&lease=10"),
+        ["6.6 s", "6.5 s, of any form", "10.6 s", "Yes"]
+    );
     assert_eq!(answers("service=redis&work=40&lease=30&renew=on")[0], "20 s");
 }
 
@@ -302,21 +307,32 @@ fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
 #[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
     for params in locks() {
-        if let Some(length) = tried_length(Report::of(&params).own.outage) {
-            assert_survives_outage(&params, length, 25);
+        for (form, limit) in Report::of(&params).own.outages {
+            if let Some(length) = tried_length(limit) {
+                assert_survives_outage(&params, form, length, 25);
+            }
         }
     }
 }
 
 #[test]
 fn a_leader_survives_a_longer_outage_at_the_price_of_a_slower_takeover() {
-    assert_eq!(answers("workload=leader&lease=15&deadline=10")[1..3], ["9.5 s", "15.6 s"]);
-    assert_eq!(answers("workload=leader&lease=30&deadline=20")[1..3], ["19.5 s", "30.6 s"]);
+    assert_eq!(
+        answers("workload=leader&lease=15&deadline=10")[1..3],
+        ["9.5 s, of any form", "15.6 s"]
+    );
+    assert_eq!(
+        answers("workload=leader&lease=30&deadline=20")[1..3],
+        ["19.5 s, of any form", "30.6 s"]
+    );
 }
 
 #[test]
 fn a_lock_without_expiry_survives_any_freeze_and_no_crash() {
-    assert_eq!(answers("service=redis&lease=none")[..3], ["any", "any", "endless"]);
+    assert_eq!(
+        answers("service=redis&lease=none")[..3],
+        ["any", "none, if the service restarts", "endless"]
+    );
 }
 
 #[test]
@@ -327,7 +343,17 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
             let params = linked(&lock).params;
             let limits = Report::of(&params).own;
             assert_survives_freeze(&params, tried_length(limits.freeze).expect(&lock), 1_000);
-            assert_survives_outage(&params, tried_length(limits.outage).expect(&lock), 1_000);
+            for form in [OutageForm::Hang, OutageForm::Refuse] {
+                assert_survives_outage(
+                    &params,
+                    form,
+                    tried_length(limits.outage_of(form)).expect(&lock),
+                    1_000,
+                );
+            }
+            if let Some(length) = tried_length(limits.outage().1) {
+                assert_survives_outage(&params, OutageForm::Forget, length, 1_000);
+            }
             assert_takes_over(&params, limits.takeover.length.expect(&lock), 1_000);
         }
     }

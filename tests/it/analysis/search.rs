@@ -294,7 +294,7 @@ fn bounds_are_written_as_they_are_read() {
         (
             "late:1:pause.rain",
             "rain is no kind of fault: it takes some of \
-             pause.crash.delay.cut.jump.restart.failover.lose.back.split.outage.hang.stop.revoke, or none.",
+             pause.crash.delay.cut.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.forget.leak, or none.",
         ),
         ("late:1:pause.", "needs a value: it takes some of pause.crash"),
         ("late:1:pause:2", "2 is one part too many."),

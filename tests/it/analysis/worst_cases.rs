@@ -2,7 +2,9 @@
 
 use lock_simulator::analysis::limits::Report;
 use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{Duration, Event, EventKind, Fault, ServiceKind, Start, Time};
+use lock_simulator::sim::{
+    Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time,
+};
 use proptest::prelude::any;
 
 use super::limits::{costs_the_lock, tried_length};
@@ -31,7 +33,14 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
         let limits = Report::of(&(lock).settled()).own;
         let length = |limit| tried_length(limit).expect("there is a limit");
-        for fault in [Fault::pause(A, length(limits.freeze)), Fault::outage(length(limits.outage))]
+        let outages =
+            limits.outages.iter().filter_map(|(form, it)| Some(form.lasting(tried_length(*it)?)));
+        // What holds for the worst form has to hold for each, also for one that the limits leave out.
+        let worst = tried_length(limits.outage().1).into_iter();
+        let of_any_form =
+            worst.flat_map(|length| OutageForm::ALL.iter().map(move |it| it.lasting(length)));
+        for fault in
+            [Fault::pause(A, length(limits.freeze))].into_iter().chain(outages).chain(of_any_form)
         {
             for (_, trace) in runs(lock, fault, 1_000) {
                 assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
@@ -92,8 +101,9 @@ enum Milestone {
 /// ZooKeeper 3.8: the shortest and the longest. An empty list means never.
 ///
 /// Not among them is what the profiles in `src/sim/service` leave out: kube-scheduler's release
-/// that hangs (it exits up to 5 s later), a Consul server that refuses connections (the holder
-/// gives up after 3 s), a process killed during a query, and PostgreSQL's idle timeouts.
+/// that hangs (it exits up to 5 s later), a process killed during a query, and PostgreSQL's idle
+/// timeouts. An API server that is paused answers late, and not never. That ended as a
+/// refusal did.
 const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
     ("kubernetes", "crash:A:0", Milestone::Takeover, &[15_100, 20_200]),
     ("kubernetes", "stop:A:0", Milestone::Takeover, &[15_300, 16_700]),
@@ -103,19 +113,20 @@ const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
     ("kubernetes", "pause:A:0:12", Milestone::GivingUp, &[]),
     ("kubernetes", "pause:A:0:30", Milestone::Takeover, &[14_300, 18_700]),
     ("kubernetes", "pause:A:0:30", Milestone::GivingUp, &[40_000]),
-    ("kubernetes", "outage:service:0:5", Milestone::GivingUp, &[]),
-    ("kubernetes", "outage:service:0:8", Milestone::GivingUp, &[]),
-    ("kubernetes", "outage:service:0:11", Milestone::GivingUp, &[10_600, 11_800]),
-    ("kubernetes", "outage:service:0:11", Milestone::Takeover, &[14_100, 17_000, 30_000]),
-    ("kubernetes", "outage:service:0:14", Milestone::GivingUp, &[10_000, 11_800]),
-    ("kubernetes", "outage:service:0:14", Milestone::Takeover, &[16_200, 18_300]),
-    ("kubernetes", "outage:service:0:30", Milestone::GivingUp, &[11_200, 12_000]),
-    ("kubernetes", "outage:service:0:30", Milestone::Takeover, &[30_100, 50_000]),
+    ("kubernetes", "refuse:service:0:5", Milestone::GivingUp, &[]),
+    ("kubernetes", "refuse:service:0:8", Milestone::GivingUp, &[]),
+    ("kubernetes", "refuse:service:0:11", Milestone::GivingUp, &[10_600, 11_800]),
+    ("kubernetes", "refuse:service:0:11", Milestone::Takeover, &[14_100, 17_000, 30_000]),
+    ("kubernetes", "refuse:service:0:14", Milestone::GivingUp, &[10_000, 11_800]),
+    ("kubernetes", "refuse:service:0:14", Milestone::Takeover, &[16_200, 18_300]),
+    ("kubernetes", "refuse:service:0:30", Milestone::GivingUp, &[11_200, 12_000]),
+    ("kubernetes", "refuse:service:0:30", Milestone::Takeover, &[30_100, 50_000]),
     ("consul", "stop:A:0", Milestone::Takeover, &[0, 100]),
     ("consul", "crash:A:0", Milestone::Takeover, &[38_900, 44_000]),
     ("consul", "pause:A:0:60", Milestone::Takeover, &[38_900, 44_000]),
     ("consul", "pause:A:0:60", Milestone::GivingUp, &[60_000]),
     ("consul", "pause:A:0:20", Milestone::Takeover, &[]),
+    ("consul", "refuse:service:0:90", Milestone::GivingUp, &[3_000]),
     ("consul", "outage:service:0:90", Milestone::GivingUp, &[]),
     ("postgres", "crash:A:0", Milestone::Takeover, &[20]),
     ("postgres", "pause:A:0:40", Milestone::Takeover, &[]),

@@ -75,7 +75,7 @@ fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
                     covers(limits.takeover, wait.saturating_sub(tolerance(params.workload)))
                 }
                 FaultKind::Pause => is_kept || !covers(limits.freeze, length),
-                FaultKind::Outage => is_kept || !covers(limits.outage, length),
+                FaultKind::Outage => is_kept || !covers(limits.outage().1, length),
                 // The limits say nothing about other faults.
                 _ => true,
             };
@@ -99,7 +99,7 @@ fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
         let wait = millis(takeover).saturating_sub(tolerance(params.workload));
         assert!(covers(Report::of(&params).own.takeover, wait), "{link}");
     }
-    assert!(!covers(Report::of(&setup(kubernetes)).own.outage, seconds(11)));
+    assert!(!covers(Report::of(&setup(kubernetes)).own.outage().1, seconds(11)));
 }
 
 #[test]

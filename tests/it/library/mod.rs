@@ -86,7 +86,11 @@ fn the_advice_for_every_library_fits_and_is_final() {
 #[test]
 fn the_settings_for_problems_on_call_mend_their_runs() {
     for (link, code) in [
-        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 61 * time.Second"),
+        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 120 * time.Second"),
+        (
+            "library=client-go&scenario=outage&pause=60&down=refuse",
+            "RenewDeadline: 61 * time.Second",
+        ),
         (
             "library=shedlock&scenario=late&pause=3m&every=24h&lease=2h",
             "\"PT2H\", lockAtLeastFor = \"PT3M1S\"",
@@ -143,7 +147,7 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
 
 #[test]
 fn the_shortest_lease_is_never_longer_than_one_that_fits() {
-    let link = "service=kubernetes&workload=leader&scenario=outage&lease=70&pause=30&deadline=45";
+    let link = "service=kubernetes&workload=leader&scenario=outage&down=refuse&lease=70&pause=30&deadline=45";
     assert_eq!(report(&query(link)).lease.length, Ok(seconds(70)));
 }
 

@@ -2,7 +2,7 @@
 
 use crate::support::{custom_setups, long_setups, sample, setups, workload_setups};
 use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Run, explain, next_step};
+use lock_simulator::analysis::{Benefit, Run, explain, next_step};
 use lock_simulator::link::{Params, Query};
 use lock_simulator::picture;
 use lock_simulator::picture::{Form, Picture, Scene, Shape, Story, Text, View};
@@ -193,12 +193,16 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
     let mut saved = 0;
     for _ in 0..2_000 {
         let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
-        if let NextStep::Remedy(_, _, params) = next_step(&run) {
+        if let NextStep::Remedy(benefit, _, params) = next_step(&run) {
             let cured = Run::of(params.checked().expect("it can be run"));
             let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
             assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(&run.params));
             assert!(
-                after.class() > before.class() || after.missed < before.missed,
+                match benefit {
+                    Benefit::WaitLess =>
+                        after.idle < before.idle && after.class() >= before.class(),
+                    _ => after.class() > before.class() || after.missed < before.missed,
+                },
                 "{}",
                 link(&run.params)
             );

@@ -3,7 +3,7 @@
 use lock_simulator::analysis::{Run, next_step};
 use lock_simulator::link::schema::WORK;
 use lock_simulator::picture::{Scene, export};
-use lock_simulator::sim::{Ending, Event, EventKind, Outcome, OutcomeClass, SpanKind};
+use lock_simulator::sim::{Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind};
 use lock_simulator::text::{button, log_text, sentence};
 
 use crate::support::{Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of};
@@ -284,7 +284,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("gave up", outcome.stepdowns > 0);
         claim("never runs again", outcome.ending == Ending::Deadlock);
         claim("No leader works", outcome.ending == Ending::Deadlock);
-        claim("was down", has(&trace, |kind| kind == EventKind::OutageBegan));
+        claim("was down", has(&trace, |kind| matches!(kind, EventKind::OutageBegan { .. })));
         claim("keeps leading", outcome.waits.len() == 1);
         claim("never expires", params.setup().granted_lease().finite().is_none());
         assert_eq!(
@@ -293,7 +293,15 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
             "{}",
             link(&params)
         );
-        claim("refused", outcome.rejected > 0);
+        claim("storage refused", outcome.rejected > 0);
+        claim("were refused", outcome.rejected > 0);
+        claim(
+            "refused requests",
+            has(
+                &trace,
+                |kind| matches!(kind, EventKind::OutageBegan { form } if form != OutageForm::Hang),
+            ),
+        );
         claim("took turns", outcome.accepted == u32::from(params.clients));
         claim("is safe", outcome.lost_updates == 0);
         claim("Nothing is lost", outcome.lost_updates == 0);

@@ -91,6 +91,11 @@ impl ConnectionLock {
         self.stage != Stage::Closed
     }
 
+    /// Whether the lock stays with its connection, as far as it knows.
+    pub fn keeps_lock(&self) -> bool {
+        self.stage == Stage::Holding
+    }
+
     /// Whether a check that began after `at` has found the lock in place.
     pub fn was_checked_since(&self, at: Time) -> bool {
         self.checked > Some(at)
@@ -123,6 +128,9 @@ impl ConnectionLock {
             (Stage::Locking, Reply::Refused) => {
                 self.enter(Stage::Closed, now);
                 Some(LockEvent::Refused { won: 0, answered: 1, retry_in: Duration::ZERO })
+            }
+            (Stage::Locking, Reply::Unavailable) if !self.options.waits => {
+                Some(LockEvent::Declined(Skip::Unanswered))
             }
             (Stage::Locking, Reply::Lost) => {
                 self.enter(Stage::Reconnecting, now);

@@ -124,6 +124,11 @@ impl Connections {
     /// A standby takes over. It has no sessions and no locks.
     pub fn promote_standby(&mut self, context: &mut Context) {
         context.emit(SERVICE, EventKind::Promoted { behind: Duration::ZERO });
+        self.forget(context);
+    }
+
+    /// All sessions end, and the lock with them.
+    pub fn forget(&mut self, context: &mut Context) {
         for client in self.queue.clone() {
             self.dequeue(client, Ended::Forgotten, context);
             self.reply(client, Reply::Lost, context);

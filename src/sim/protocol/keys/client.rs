@@ -30,6 +30,8 @@ struct Round {
     /// One bit for each server.
     answered: u8,
     agreed: u8,
+    /// Servers that have sent an error do not count as having answered.
+    failed: u8,
     /// The token that came with the key.
     token: Option<Token>,
 }
@@ -89,6 +91,11 @@ impl KeyLock {
         self.round.is_some()
     }
 
+    /// Whether it goes on renewing by itself.
+    pub fn keeps_lock(&self) -> bool {
+        self.renew_at.is_some() || self.round.is_some_and(|it| it.purpose == Purpose::Renew)
+    }
+
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
@@ -129,21 +136,22 @@ impl KeyLock {
             return None;
         };
         let round = self.round.as_mut().filter(|round| round.asked == asked)?;
-        let agreed = match (round.purpose, reply) {
-            (Purpose::Acquire, Reply::Granted(token)) => {
-                round.token = token;
-                true
-            }
-            (Purpose::Renew, Reply::Renewed { .. }) => true,
-            (Purpose::Acquire, Reply::Refused) | (Purpose::Renew, Reply::Lost) => false,
-            (Purpose::Release, Reply::Released) => true,
-            _ => return None,
-        };
         let bit = 1 << from.index();
-        round.answered |= bit;
-        round.agreed |= if agreed { bit } else { 0 };
+        match (round.purpose, reply) {
+            (Purpose::Acquire, Reply::Granted(token)) => {
+                (round.token, round.agreed) = (token, round.agreed | bit)
+            }
+            (Purpose::Renew, Reply::Renewed { .. }) | (Purpose::Release, Reply::Released) => {
+                round.agreed |= bit
+            }
+            (Purpose::Acquire, Reply::Refused) | (Purpose::Renew, Reply::Lost) => {}
+            // A release is repeated only after its timeout.
+            (Purpose::Acquire | Purpose::Renew, Reply::Unavailable) => round.failed |= bit,
+            _ => return None,
+        }
+        round.answered |= bit & !round.failed;
         let round = *round;
-        if round.answered.count_ones() == u32::from(self.servers) {
+        if (round.answered | round.failed).count_ones() == u32::from(self.servers) {
             return self.decide(round, context);
         }
         None
@@ -217,7 +225,7 @@ impl KeyLock {
 
     fn put(&mut self, purpose: Purpose, context: &mut Context) {
         let asked = context.now;
-        self.round = Some(Round { purpose, asked, answered: 0, agreed: 0, token: None });
+        self.round = Some(Round { purpose, asked, answered: 0, agreed: 0, failed: 0, token: None });
         context.set_timer(
             self.id,
             asked + at_least_a_round_trip(self.rules.timeout, self.options.longest_trip),

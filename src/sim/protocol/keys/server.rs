@@ -273,6 +273,15 @@ impl Keys {
         self.key_gone(id, Ended::Forgotten, context);
     }
 
+    /// All servers restart, and have lost their keys and their counter. A replica follows them.
+    pub fn forget(&mut self, context: &mut Context) {
+        self.next_token = self.next_token.map(|_| Token::FIRST);
+        for id in ServerId::first(self.servers.len() as u8) {
+            self.key_gone(id, Ended::Forgotten, context);
+        }
+        self.replicate(context);
+    }
+
     /// Deletes a client's key on every server.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         for id in ServerId::first(self.servers.len() as u8) {

@@ -12,6 +12,9 @@ use crate::sim::protocol::options::{
 use crate::sim::protocol::rules::RecordRules;
 use crate::sim::time::{Duration, Time};
 
+/// The shortest timeout of a request (`NewFromKubeconfig`).
+const LEAST_TIMEOUT: Duration = Duration::from_secs(1);
+
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Role {
     Candidate,
@@ -45,6 +48,8 @@ pub struct RecordLock {
     has_read: bool,
     /// When the request was sent that is not answered yet.
     asked: Option<Time>,
+    /// When that request times out, if the server has it and does not answer.
+    stalled_until: Option<Time>,
     renew_at: Option<Time>,
     deadline: RenewDeadline,
 }
@@ -63,6 +68,7 @@ impl RecordLock {
             tried: Time::ZERO,
             has_read: false,
             asked: None,
+            stalled_until: None,
             renew_at: None,
             deadline: RenewDeadline::default(),
         }
@@ -87,6 +93,11 @@ impl RecordLock {
         }
     }
 
+    /// Whether it goes on renewing by itself.
+    pub fn keeps_lock(&self) -> bool {
+        self.role == Role::Holder && self.renews
+    }
+
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
@@ -109,7 +120,14 @@ impl RecordLock {
                 None => self.read(context),
             }
         }
+        if self.stalled_until.is_some_and(|until| now < until) {
+            return None;
+        }
         self.asked.take_if(|asked| timer == Timer::RoundOver(*asked))?;
+        if self.stalled_until.take().is_some() && self.role == Role::Holder && !self.has_read {
+            self.read(context);
+            return None;
+        }
         self.fail(0, None, context)
     }
 
@@ -125,7 +143,14 @@ impl RecordLock {
         if self.deadline.has_passed(context.now) {
             return None;
         }
-        let fits = (reply == Reply::Released) == (self.role == Role::Releasing);
+        if reply == Reply::Stalled && self.asked == Some(asked) {
+            let timeout = (self.options.deadline.unwrap_or_default() / 2).max(LEAST_TIMEOUT);
+            let until = *self.stalled_until.insert((asked + timeout).max(context.now));
+            context.set_timer(self.id, until, Timer::RoundOver(asked));
+            return None;
+        }
+        let fits = reply == Reply::Unavailable
+            || (reply == Reply::Released) == (self.role == Role::Releasing);
         self.asked.take_if(|open| *open == asked && fits)?;
         let (now, lease) = (context.now, self.options.lease);
         let expiry = clock.lease_end(now, now + lease);
@@ -163,8 +188,13 @@ impl RecordLock {
                 None
             }
             Reply::Refused => self.fail(1, None, context),
+            Reply::Unavailable => self.fail(0, None, context),
             Reply::Released => Some(LockEvent::Released),
-            Reply::Granted(_) | Reply::Queued(_) | Reply::Renewed { .. } | Reply::Lost => None,
+            Reply::Granted(_)
+            | Reply::Queued(_)
+            | Reply::Renewed { .. }
+            | Reply::Lost
+            | Reply::Stalled => None,
         }
     }
 
@@ -242,7 +272,7 @@ impl RecordLock {
     }
 
     fn await_answer(&mut self, timeout: Duration, context: &mut Context) {
-        self.asked = Some(context.now);
+        (self.asked, self.stalled_until) = (Some(context.now), None);
         context.set_timer(self.id, context.now + timeout, Timer::RoundOver(context.now));
     }
 }

@@ -56,6 +56,8 @@ pub struct SessionLock {
     connected_at: Time,
     /// When it connects again, if it has no connection.
     reconnect_at: Option<Time>,
+    /// Since when the service has only refused it.
+    refused_since: Option<Time>,
 }
 
 impl SessionLock {
@@ -78,6 +80,7 @@ impl SessionLock {
             held_since: Time::ZERO,
             connected_at: Time::ZERO,
             reconnect_at: None,
+            refused_since: None,
         }
     }
 
@@ -115,6 +118,11 @@ impl SessionLock {
             );
             self.send(Request::Release(LockValue::default()), context);
         }
+    }
+
+    /// Whether it goes on renewing by itself.
+    pub fn keeps_lock(&self) -> bool {
+        self.stage == SessionState::Holding && self.renews
     }
 
     /// Sends no more renewals.
@@ -171,10 +179,18 @@ impl SessionLock {
         if self.reconnect_at.is_some() {
             return None;
         }
-        if self.is_silent(context.now) || message == Message::ConnectionClosed {
+        if self.is_silent(context.now) {
             return self.disconnect(context);
         }
         match message {
+            Message::Reply { reply: Reply::Unavailable, .. }
+                if self.stage == SessionState::Asking && !self.options.waits =>
+            {
+                Some(LockEvent::Declined(Skip::Unanswered))
+            }
+            Message::ConnectionClosed | Message::Reply { reply: Reply::Unavailable, .. } => {
+                self.on_refusal(context)
+            }
             Message::PredecessorGone if self.stage == SessionState::Queued => {
                 self.confirm(context);
                 None
@@ -240,6 +256,27 @@ impl SessionLock {
         }
     }
 
+    /// The service has closed the connection, or answered with an error.
+    fn on_refusal(&mut self, context: &mut Context) -> Option<LockEvent> {
+        let is_watching = self.stage == SessionState::Holding && self.renew_at.is_some();
+        let Some(patience) = self.rules.patience.filter(|_| is_watching) else {
+            // Connecting again is a part of the try to renew.
+            if is_watching && self.rules.connection != Connection::Kept {
+                self.deadline.start(self.id, &self.options, context);
+            }
+            return self.disconnect(context);
+        };
+        match self.refused_since {
+            Some(since) if context.now >= since + patience => return self.lose(true, context),
+            Some(_) => {}
+            None => {
+                self.refused_since = Some(context.now);
+                self.renew(context);
+            }
+        }
+        None
+    }
+
     fn on_renewed(&mut self, asked: Time, holds: bool, context: &mut Context) -> Option<LockEvent> {
         self.on_session_alive(self.alive_at.max(asked), context);
         // The answer to an older renewal plans nothing, or there would be two at a time.
@@ -260,7 +297,7 @@ impl SessionLock {
 
     /// The service has answered a request sent at `asked`, which prolonged the session.
     fn on_session_alive(&mut self, asked: Time, context: &mut Context) {
-        (self.alive_at, self.heard_at) = (asked, context.now);
+        (self.alive_at, self.heard_at, self.refused_since) = (asked, context.now, None);
         self.deadline.clear();
         if std::mem::take(&mut self.in_doubt) {
             context.emit(Node::Client(self.id), EventKind::BackInTouch);

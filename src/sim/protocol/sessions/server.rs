@@ -5,6 +5,7 @@ mod lock_delay;
 use crate::sim::clock::{Clock, Ppm};
 use crate::sim::context::Context;
 use crate::sim::event::{Ended, EventKind};
+use crate::sim::fault::OutageForm;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, Node, ServerId, Token};
 use crate::sim::protocol::rules::{Connection, SessionRules};
@@ -145,9 +146,7 @@ impl Sessions {
         if self.elections == 1 {
             context.emit(SERVICE, EventKind::LeaderLost);
             if let Connection::Closed { .. } = self.rules.connection {
-                for place in &self.queue {
-                    context.send(SERVICE, Node::Client(place.client), Message::ConnectionClosed);
-                }
+                self.close_connections(context);
             }
         }
         ELECTION
@@ -163,10 +162,24 @@ impl Sessions {
         self.take_office(context);
     }
 
-    /// An outage begins or ends. It ends like an election.
-    pub fn set_down(&mut self, is_down: bool, context: &mut Context) {
-        self.is_down = is_down;
+    /// An outage begins. A service that refuses requests has closed its connections too.
+    pub fn go_down(&mut self, form: OutageForm, context: &mut Context) {
+        self.is_down = true;
+        if form != OutageForm::Hang {
+            self.close_connections(context);
+        }
+    }
+
+    /// An outage ends, like an election.
+    pub fn come_back(&mut self, context: &mut Context) {
+        self.is_down = false;
         self.take_office(context);
+    }
+
+    fn close_connections(&self, context: &mut Context) {
+        for place in &self.queue {
+            context.send(SERVICE, Node::Client(place.client), Message::ConnectionClosed);
+        }
     }
 
     /// Kills a client's session.

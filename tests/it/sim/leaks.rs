@@ -1,0 +1,42 @@
+//! A release that fails for good, while the library goes on renewing.
+
+use lock_simulator::sim::OutcomeClass::{Safe, Stuck};
+use lock_simulator::sim::ServiceKind;
+
+use super::production::remedy;
+use crate::support::{B, acquired, at, linked, run, said};
+
+#[test]
+fn a_lock_whose_release_fails_stays_for_as_long_as_its_library_renews_it() {
+    for service in ServiceKind::WORDS {
+        for workload in ["update", "cron"] {
+            let link = format!(
+                "service={service}&workload={workload}&renew=on&scenario=custom&faults=leak:A:0"
+            );
+            let trace = linked(&link);
+            assert_eq!((trace.outcome.class(), trace.outcome.accepted), (Stuck, 1), "{link}");
+            assert!(
+                said(&trace).contains("A’s release failed. A’s library keeps the lock"),
+                "{}",
+                said(&trace)
+            );
+            let restarted = linked(&format!("{link},crash:A:100"));
+            assert!(acquired(&restarted, B).0 > at(100_000), "{link}");
+        }
+    }
+}
+
+#[test]
+fn without_renewals_the_lease_ends_a_lock_whose_release_fails() {
+    let trace = linked("library=redisson&scenario=custom&faults=leak:A:0");
+    let mended = run(remedy(&trace));
+    assert_eq!(mended.outcome.class(), Safe);
+    assert!(acquired(&mended, B).0 > at(30_000));
+}
+
+#[test]
+fn a_leader_that_is_shut_down_stops_renewing_even_if_its_release_fails() {
+    let trace = linked("workload=leader&scenario=custom&faults=leak:A:0,stop:A:3");
+    assert_eq!(trace.outcome.class(), Safe);
+    assert!((at(6_000)..at(9_000)).contains(&acquired(&trace, B).0));
+}
