@@ -14,7 +14,7 @@ export interface Keys {
   scenario?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "outage" | "hang" | "stop" | "revoke" | "late" | "custom";
   /** What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database. */
   storage?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
-  /** Whether clients also show their fencing token when they read. */
+  /** Whether clients also send their fencing token when they read, so that the storage remembers it from then on. */
   mark?: boolean | "on" | "off";
   /** How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease. */
   lease?: string | number;

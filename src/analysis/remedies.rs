@@ -2,7 +2,7 @@
 
 use super::run::{NEVER, Run, ServiceFaultKind};
 use crate::library::refusal;
-use crate::link::{Params, Pool, Renewal};
+use crate::link::{Params, Pool, Renewal, Shutdown};
 use crate::sim::{ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock};
 
 /// Suggested lengths are multiples of this.
@@ -64,6 +64,8 @@ pub enum Means {
     NoHold,
     /// The release waits for the commit.
     ReleaseAfterCommit,
+    /// A client that is shut down releases its lock.
+    ReleaseAtShutdown,
     /// Holders renew the lease.
     Renewal,
     /// A holder stops by its own clock, and does not wait for its library.
@@ -100,7 +102,16 @@ type Candidate = (Means, Params);
 pub fn of_client(run: &Run) -> Option<Remedy> {
     let (params, before) = (run.params, &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
+    let is_only_wait = before.class() == OutcomeClass::Safe
+        || before.class() == OutcomeClass::Interrupted && before.missed == 0;
+    let is_left_behind =
+        !run.setup().releases_at_shutdown && run.tries().any(|it| it.stopped.is_some());
     let (benefit, candidates) = match before.class() {
+        _ if is_only_wait && run.has_keepalive_timeout() => (Benefit::WaitLess, Vec::new()),
+        OutcomeClass::Safe if is_left_behind => (
+            Benefit::WaitLess,
+            vec![(Means::ReleaseAtShutdown, Params { shutdown: Shutdown::Release, ..params })],
+        ),
         OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
             if params.unlock == Unlock::Early { Benefit::CommitFirst } else { Benefit::OneHolder },
             vec![commit_first(params)],
@@ -115,7 +126,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
             if has_outage { Benefit::RideOutOutage } else { Benefit::KeepLeading },
             against_stepdowns(run),
         ),
-        OutcomeClass::Safe if run.has_keepalive_timeout() => (Benefit::WaitLess, Vec::new()),
+
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
     let tried = of_service(params)
@@ -127,7 +138,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
     let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
     let helpful = tried.filter(|(_, it, after)| {
-        is_better(after, before)
+        is_better(benefit, after, before)
             && (before.is_stuck()
                 || benefit == Benefit::OneAtWork
                 || gap(it, after) <= gap(&params, before))
@@ -172,8 +183,9 @@ pub fn of_storage(run: &Run) -> Option<Remedy> {
 }
 
 /// No lock brings back the job of a client that has died, so one missed job may be left.
-fn is_better(after: &Outcome, before: &Outcome) -> bool {
-    let is_quicker = after.class() == OutcomeClass::Safe && after.idle < before.idle;
+fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
+    let is_quicker =
+        benefit == Benefit::WaitLess && after.class() >= before.class() && after.idle < before.idle;
     after.ending == Ending::Complete
         && after.class() >= OutcomeClass::Interrupted
         && !after.is_unsafe()

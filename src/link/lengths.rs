@@ -31,7 +31,29 @@ fn parse_units(text: &str, above: u64) -> Option<u64> {
     parse_decimal(number.trim_end(), unit)?.checked_mul(factor)?.checked_add(smaller)
 }
 
-/// Writes a length in seconds. Whole minutes and hours above five minutes get their unit.
+/// From this length on, people read minutes and hours.
+pub const FIRST_IN_MINUTES: Duration = Duration::from_secs(120);
+
+/// Writes a length for people: "8.25 s", "90 s", "10 min", "24 h 0.02 s". Every length on the page
+/// comes from here, and [`parse_seconds`] reads them all.
+pub fn in_units(length: Duration) -> String {
+    const MINUTE: u64 = 60 * MICROS_PER_SECOND;
+    if length < FIRST_IN_MINUTES {
+        return format!("{length} s");
+    }
+    let (minutes, rest) =
+        (length.as_micros() / MINUTE, Duration::from_micros(length.as_micros() % MINUTE));
+    let whole =
+        [(minutes / 60, "h"), (minutes % 60, "min")].into_iter().filter(|(count, _)| *count > 0);
+    let seconds = (!rest.is_zero()).then(|| format!("{rest} s"));
+    whole
+        .map(|(count, unit)| format!("{count} {unit}"))
+        .chain(seconds)
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// Writes a length for a link, in seconds. Whole minutes and hours above five minutes get their unit.
 pub fn print_seconds(length: Duration) -> String {
     const MINUTE: u64 = 60 * MICROS_PER_SECOND;
     match (length.as_micros() / MINUTE, length.as_micros() % MINUTE) {

@@ -31,6 +31,7 @@ pub use choices::{
 pub use comparison::Chain;
 pub use inquiry::{Ask, Details, Inquiry};
 pub use lengths::parse_seconds;
+pub use lengths::{FIRST_IN_MINUTES, in_units};
 pub use library::LibraryId;
 pub use notice::Notice;
 pub use params::Params;

@@ -145,7 +145,7 @@ keys! {
     STORAGE "storage" as "The storage checks": Kind::Choice(Policy::WORDS),
         "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database.",
         always, params.storage, word(Policy::word), from_word(Policy::from_word);
-    MARK "mark" as "Reads show the token too": Kind::Switch, "Whether clients also show their fencing token when they read.",
+    MARK "mark" as "Clients send their token with reads too": Kind::Switch, "Whether clients also send their fencing token when they read, so that the storage remembers it from then on.",
         |params| params.storage == Policy::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
     LEASE "lease" as "Lease": Kind::SecondsOr(ranges::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
         |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),

@@ -27,6 +27,7 @@ mod setup;
 mod storage;
 mod time;
 mod trace;
+mod what_if;
 mod workload;
 mod world;
 
@@ -55,5 +56,6 @@ pub use setup::{ClientSetup, Clients, Renewing, Setup, Vigilance};
 pub use storage::{Check, Policy};
 pub use time::{Duration, Time};
 pub use trace::{Span, SpanKind, Trace};
+pub use what_if::WhatIf;
 pub use workload::{Release, Unlock, Workload, WorkloadKind};
 pub use world::{Activity, InjectionPoint, Onset, World};

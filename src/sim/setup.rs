@@ -244,6 +244,9 @@ impl Setup {
             renews: self.clients[id].renewing != Renewing::Never,
             interval: self.renewal_interval(),
             deadline: self.renewal_deadline(),
+            request_timeout: RecordRules::request_timeout(
+                self.renewal_deadline().unwrap_or_default(),
+            ),
             longest_trip: self.longest_trip(),
         }
     }

@@ -19,7 +19,7 @@ use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
 use super::node::{Attempt, ClientId, Node, Period, ServerId};
-use super::protocol::LockService;
+use super::protocol::{LockClient, LockOptions, LockService};
 use super::random::Random;
 use super::service::Profile;
 use super::setup::Setup;
@@ -60,7 +60,16 @@ pub struct World {
 impl World {
     /// The world before anything has happened.
     pub fn new(setup: Setup) -> World {
-        let (profile, clients) = (setup.profile(), setup.clients.count());
+        World::with_rules(setup, setup.profile(), |options| options)
+    }
+
+    /// The same with other rules for the service, and other options for each client's library.
+    pub(super) fn with_rules(
+        setup: Setup,
+        profile: Profile,
+        change: impl Fn(LockOptions) -> LockOptions,
+    ) -> World {
+        let clients = setup.clients.count();
         let round = match setup.workload {
             Workload::Update { .. } => Duration::ZERO,
             Workload::Cron { every, .. } => every,
@@ -95,7 +104,14 @@ impl World {
         }
         for id in setup.client_ids() {
             let observer = &mut ();
-            let client = world.with(observer, |_, context| Client::new(id, &setup, context));
+            let library = LockClient::new(
+                id,
+                profile.protocol,
+                profile.servers,
+                change(setup.lock_options(id)),
+            );
+            let client =
+                world.with(observer, |_, context| Client::new(id, &setup, library, context));
             world.clients.push(client);
         }
         world

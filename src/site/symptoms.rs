@@ -62,7 +62,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The leader could not renew its Lease within RenewDeadline, so it stopped on purpose. The default is 10 s. A restart of the control plane can take longer.",
         run: "library=client-go&scenario=outage&pause=60",
         fixes: &[(
-            "Raise RenewDeadline to twice your longest outage, since a request that hangs uses up half of it. Raise LeaseDuration with it: 130 s and 140 s cover one minute. The price: after a crash, the takeover can take more than 140 s.",
+            "Raise RenewDeadline to twice your longest outage, since a request that hangs uses up half of it. Raise LeaseDuration with it: 2 min 10 s and 2 min 20 s cover one minute. The price: after a crash, the takeover takes about as long as the lease.",
             "library=client-go&scenario=outage&lease=140&pause=60&deadline=130",
         )],
         incidents: &[],

@@ -83,8 +83,10 @@ fn means(means: Means, params: &Params) -> String {
         }
         Means::Check(Policy::Transaction) => "write in the lock’s transaction".into(),
         Means::Check(policy) => format!("check {}", policy_name(policy)),
-        Means::FenceReads { was_fenced: true } => "let reads show the token too".into(),
-        Means::FenceReads { was_fenced: false } => "let reads show a fencing token too".into(),
+        Means::FenceReads { was_fenced: true } => "send the token with reads too".into(),
+        Means::FenceReads { was_fenced: false } => {
+            "send a fencing token with writes and reads".into()
+        }
         Means::OwnConnection => "take the lock on a connection of its own".into(),
         Means::DatabaseClock => "use the database’s clock".into(),
         Means::Keepalive => {
@@ -97,6 +99,7 @@ fn means(means: Means, params: &Params) -> String {
         }
         Means::NoHold => "drop the minimum hold".into(),
         Means::ReleaseAfterCommit => "release the lock after the commit".into(),
+        Means::ReleaseAtShutdown => "release the lock at shutdown".into(),
         Means::Renewal => "renew the lease during the work".into(),
         Means::StopInTime => "stop by the clock when the lease is over".into(),
         Means::NoRenewal => "do not renew, so that the lease limits the work".into(),

@@ -41,7 +41,7 @@ impl LeaseOffer {
     fn settings(self) -> Vec<String> {
         [("lease", Some(self.lease)), ("deadline", self.deadline), ("minimum hold", self.hold)]
             .iter()
-            .filter_map(|(name, length)| Some(format!("a {name} of {}", in_units((*length)?))))
+            .filter_map(|(name, length)| Some(format!("a {name} of {}", unrounded((*length)?))))
             .collect()
     }
 }
@@ -67,8 +67,8 @@ fn condition(form: OutageForm) -> &'static str {
 /// To what a limit is rounded: it has at most two units.
 fn precision(length: Duration) -> Duration {
     Duration::from_millis(match length.as_millis() / 1_000 {
-        0..300 => 100,
-        300..3_600 => 1_000,
+        0..120 => 100,
+        120..3_600 => 1_000,
         _ => 60_000,
     })
 }
@@ -77,7 +77,7 @@ fn floor(length: Duration) -> Duration {
     precision(length) * (length.as_millis() / precision(length).as_millis())
 }
 
-fn in_units(length: Duration) -> String {
+fn unrounded(length: Duration) -> String {
     unbroken(&exact(length))
 }
 
@@ -105,7 +105,7 @@ impl Report {
             let why = "These settings have too many renewals to try. Use a longer interval or a shorter deadline.";
             return ("The limits are not known.".into(), why.into());
         }
-        let freeze = format!("A freeze of {}", in_units(self.freeze));
+        let freeze = format!("A freeze of {}", unrounded(self.freeze));
         let lock = self.lease.witness;
         let sends = self.is_scheduled();
         let title = match self.own.loss {
@@ -122,10 +122,10 @@ impl Report {
                 && self.run_has_loss =>
             {
                 let harm = if sends { "send the e-mail twice" } else { "lose your data" };
-                format!("An outage of {} can {harm}.", in_units(outage.length))
+                format!("An outage of {} can {harm}.", unrounded(outage.length))
             }
             _ if let Some(outage) = self.outage => {
-                let (worst, length) = (self.own.outage().1, in_units(outage.length));
+                let (worst, length) = (self.own.outage().1, unrounded(outage.length));
                 match (covers(worst.length, outage.length), self.is_met_by(&self.own)) {
                     (true, _) => format!("An outage of {length} never costs you the lock."),
                     (false, true) => format!(
@@ -209,9 +209,9 @@ impl Report {
         let rounded_down = |length: Duration| {
             let rounded = floor(length);
             // Rounding must not make it look too short for the reader's freeze.
-            in_units(if survives { rounded.max(self.freeze) } else { rounded })
+            unrounded(if survives { rounded.max(self.freeze) } else { rounded })
         };
-        let rounded_up = |length: Duration| in_units(length.round_up(precision(length)));
+        let rounded_up = |length: Duration| unrounded(length.round_up(precision(length)));
         let (form, outage) = limits.outage();
         let worst_form = match outage.length {
             Ok(_) | Err(NoLimit::Impossible)
@@ -236,7 +236,7 @@ impl Report {
             },
             Row {
                 question: "Longest outage that a holder survives",
-                answer: answer(outage, "any", |length| in_units(floor(length))) + &worst_form,
+                answer: answer(outage, "any", |length| unrounded(floor(length))) + &worst_form,
                 is_bad: self.outage.is_some_and(|it| !covers(outage.length, it.length))
                     || !limits.survives(Duration::ZERO),
                 witness: Some(outage.witness),

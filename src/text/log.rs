@@ -39,10 +39,12 @@ pub fn log(run: &Run) -> Vec<Line> {
 pub fn log_text(run: &Run) -> String {
     let lines = log(run);
     let width = lines.iter().map(|line| instant(line.at).len()).fold(11, usize::max);
+    let actor = |line: &Line| actor_name(line.actor, run.setup());
+    let names = lines.iter().map(|line| actor(line).len()).fold(9, usize::max);
     let line = |line: &Line| {
-        let actor = actor_name(line.actor, run.setup());
+        let actor = actor(line);
         let at = instant(line.at);
-        format!("{:>3}  {at:>width$}  {actor:<9}  {}\n", line.number, line.text)
+        format!("{:>3}  {at:>width$}  {actor:<names$}  {}\n", line.number, line.text)
     };
     lines.iter().map(line).collect()
 }

@@ -29,9 +29,9 @@ pub use faults::{fault_choice, fault_names, message_name};
 pub use log::{Line, log, log_text};
 pub use moments::{Voice, intro, plain_turns, say, sending};
 pub use names::{
-    MOST_IN_SECONDS, actor_name, capital, check_word, class_meaning, class_name, clients, clock,
-    exact, instant, list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name,
-    server_name, service_name, stored_name, unbroken, why_unavailable, workload_name,
+    actor_name, capital, check_word, class_meaning, class_name, clients, clock, exact, instant,
+    list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name, server_name,
+    service_name, stored_name, unbroken, why_unavailable, workload_name,
 };
 pub use phrases::{
     about, before_length, besides_work, carried, check, granted, happens, implied, is_on_lease,

@@ -1,7 +1,7 @@
 //! The names of services, scenarios and everything else.
 
 use super::services::service_words;
-use crate::link::{Params, Renewal, Scenario};
+use crate::link::{Params, Renewal, Scenario, in_units};
 use crate::sim::{
     ClientId, Duration, Node, OutcomeClass, Policy, Ppm, ServerId, ServiceKind, Setup, Time,
     WorkloadKind,
@@ -157,11 +157,7 @@ pub fn capital(words: &str) -> String {
 /// its unit.
 pub fn too_early(lease: Duration, rate: Ppm, by: Duration) -> String {
     let early = rate.gain(lease).min(by);
-    if early < Duration::from_millis(10) {
-        format!("{} ms", early * 1_000)
-    } else {
-        format!("{} s", rounded(early))
-    }
+    if early < Duration::from_millis(10) { format!("{} ms", early * 1_000) } else { exact(early) }
 }
 
 /// A length as sentences give it: milliseconds are exact enough.
@@ -176,22 +172,7 @@ pub fn clock(at: Time) -> Duration {
 
 /// A length with its units, exact to the millisecond: "8.25 s", "10 min", "24 h 0.02 s".
 pub fn exact(length: Duration) -> String {
-    let Some(length) = length.finite().map(rounded) else {
-        return "unlimited time".into();
-    };
-    if length <= MOST_IN_SECONDS {
-        return format!("{length} s");
-    }
-    let (minutes, rest) =
-        (length.as_millis() / 60_000, Duration::from_millis(length.as_millis() % 60_000));
-    let whole =
-        [(minutes / 60, "h"), (minutes % 60, "min")].into_iter().filter(|(count, _)| *count > 0);
-    let seconds = (!rest.is_zero()).then(|| format!("{rest} s"));
-    whole
-        .map(|(count, unit)| format!("{count} {unit}"))
-        .chain(seconds)
-        .collect::<Vec<_>>()
-        .join(" ")
+    length.finite().map_or("unlimited time".into(), |length| in_units(rounded(length)))
 }
 
 /// A length in which each number stays with its unit. A line can still break between two units.
@@ -199,9 +180,6 @@ pub fn unbroken(length: &str) -> String {
     let words: Vec<&str> = length.split(' ').collect();
     words.chunks(2).map(|pair| pair.join("\u{a0}")).collect::<Vec<String>>().join(" ")
 }
-
-/// Longer lengths are given in minutes and hours.
-pub const MOST_IN_SECONDS: Duration = Duration::from_secs(300);
 
 /// An instant with its units, as the time since the run began.
 pub fn instant(at: Time) -> String {

@@ -1,9 +1,9 @@
 //! Words that the picture and the story share, such as rounded lengths of time.
 
-use super::names::{MOST_IN_SECONDS, clients, exact, list, receiver_name, service_name, unbroken};
+use super::names::{clients, exact, list, receiver_name, service_name, unbroken};
 use crate::analysis::Run;
 use crate::link::schema::{LAG, PAUSE};
-use crate::link::{JobOfA, Params, Renewal, Scenario};
+use crate::link::{FIRST_IN_MINUTES, JobOfA, Params, Renewal, Scenario};
 use crate::sim::{
     ClientId, Duration, Extent, Fault, FaultKind, OutageForm, Policy, Setup, Target, WorkloadKind,
     Write,
@@ -20,19 +20,18 @@ pub fn about(length: Duration) -> String {
     rounded(length, if length < Duration::from_secs(1) { 10 } else { 100 })
 }
 
+/// A length to the nearest `step` of milliseconds. A long one has two units at the most.
 fn rounded(length: Duration, step: u64) -> String {
-    if length > MOST_IN_SECONDS {
-        // Two units are exact enough.
-        let step = if length < Duration::from_secs(3_600) { 1_000 } else { 60_000 };
-        let round = |it: Duration| Duration::from_millis((it.as_millis() + step / 2) / step * step);
-        return unbroken(&exact(length.finite().map_or(length, round)));
-    }
+    let step = match length {
+        _ if length >= Duration::from_secs(3_600) => 60_000,
+        _ if length >= FIRST_IN_MINUTES => 1_000,
+        _ => step,
+    };
     if !length.is_zero() && length.as_millis() < step / 2 {
         return format!("{}\u{a0}ms", length.as_millis().max(1));
     }
-    let millis = (length.as_millis() + step / 2) / step * step;
-    // The number stays on one line with its unit.
-    format!("{}\u{a0}s", Duration::from_millis(millis))
+    let round = |it: Duration| Duration::from_millis((it.as_millis() + step / 2) / step * step);
+    unbroken(&exact(length.finite().map_or(length, round)))
 }
 
 /// A small number as a word.

@@ -42,13 +42,15 @@ impl SearchSummary {
             }
             SearchAnswer::Yes => format!("as it is, without another fault, {bad}."),
             SearchAnswer::No if findings.asked == 0 && scope.leaves_faults_out() => {
-                format!("without the faults of its scenario it does not happen that {bad}.")
+                format!(
+                    "we tried only the run without the faults of its scenario, and that is not one in which {bad}."
+                )
             }
             SearchAnswer::No if findings.asked == 0 => {
-                format!("as it is, without another fault, it does not happen that {bad}.")
+                format!("we tried only the run as it is, and that is not one in which {bad}.")
             }
             SearchAnswer::No => {
-                format!("in none of {} does it happen that {bad}.", runs(findings.runs))
+                format!("we tried {}, and found none in which {bad}.", runs(findings.runs))
             }
             SearchAnswer::Incomplete => {
                 format!("the search could not try every run. It may still happen that {bad}.")
@@ -189,7 +191,9 @@ pub fn bounds_in_words(scope: &Scope) -> String {
         sentences.extend(kinds.iter().filter_map(|kind| extents(scope, kind)));
     }
     if most > 1 {
-        sentences.push("Schedules that turn out alike are not all counted.".into());
+        sentences.push(
+            "If two runs come to the same state, only one of them is followed and counted.".into(),
+        );
     }
     let params = scope.base();
     if params.setup().is_random() {
@@ -203,19 +207,19 @@ pub fn bounds_in_words(scope: &Scope) -> String {
 
 /// How long faults of a kind last, or how far they go.
 fn extents(scope: &Scope, kind: FaultKind) -> Option<String> {
-    let (what, rules, longest) = (fault_names(kind).extent?, kind.rules(), scope.longest());
+    let (what, rules, longest) = (fault_names(kind).extent?, kind.rules(), exact(scope.longest()));
     let either = |lengths: &[Duration]| {
-        let lengths: Vec<String> = lengths.iter().map(Duration::to_string).collect();
-        format!("{} seconds", any_of(&lengths))
+        let lengths: Vec<String> = lengths.iter().copied().map(exact).collect();
+        any_of(&lengths)
     };
     let never =
         if rules.trials.contains(&Trial::Only(Extent::Forever)) { ", or never" } else { "" };
     Some(match rules.trials.first()? {
-        Trial::AnyLength if rules.targets == [TargetKind::Message] => format!(
-            "{what} at any later step, at most {longest} seconds late; no other message is late."
-        ),
+        Trial::AnyLength if rules.targets == [TargetKind::Message] => {
+            format!("{what} at any later step, at most {longest} late; no other message is late.")
+        }
         Trial::AnyLength => {
-            format!("{what} at any later step, after {longest} seconds at the latest{never}.")
+            format!("{what} at any later step, after {longest} at the latest{never}.")
         }
         Trial::Downtimes => format!("{what} for {}.", either(&scope.downs())),
         Trial::ClockSteps => format!("{what} by {}.", either(&scope.jumps())),
@@ -308,7 +312,7 @@ mod tests {
     fn a_search_that_finds_nothing_says_in_how_many_runs_and_within_which_bounds() {
         let told = told("storage=fencing", "overwritten:1:crash");
         assert_eq!((told.answer, told.bad), (SearchAnswer::No, None));
-        assert!(told.words.starts_with("in none of "), "{}", told.words);
+        assert!(told.words.starts_with("we tried "), "{}", told.words);
         assert!(told.bounds.contains("crash"), "{}", told.bounds);
         assert!(
             told.asked.starts_with("etcd, the storage checks fencing tokens"),
@@ -353,8 +357,8 @@ mod tests {
     #[test]
     fn without_another_fault_the_run_as_it_is_was_tried() {
         for (link, words) in [
-            ("scenario=normal", "as it is, without another fault, it does not happen"),
-            ("scenario=pause", "without the faults of its scenario it does not happen"),
+            ("scenario=normal", "we tried only the run as it is"),
+            ("scenario=pause", "we tried only the run without the faults of its scenario"),
         ] {
             let told = told(link, "late:0");
             assert_eq!(told.answer, SearchAnswer::No, "{link}");

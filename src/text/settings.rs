@@ -31,6 +31,57 @@ pub fn value(key: &Key, query: &Query) -> String {
     }
 }
 
+/// What a setting that is not at its default means for a run, as a sentence without its full stop.
+pub fn statement(key: &Key, query: &Query) -> String {
+    let (params, value) = (&query.params, value(key, query));
+    let fixed = match key.name {
+        name::RENEW => match params.renew {
+            Renewal::Auto => "Holders renew as their library does",
+            Renewal::On => "Holders renew their lease",
+            Renewal::Off => "Holders do not renew their lease",
+            Renewal::Work => "Holders renew their lease until they send their write",
+        },
+        name::DOWN => match params.down {
+            OutageForm::Hang => "Requests hang during the outage",
+            OutageForm::Refuse => "Requests fail at once during the outage",
+            OutageForm::Forget => "The service forgets what it had not stored",
+        },
+        name::UNLOCK => "Clients release the lock before the commit",
+        name::SHUTDOWN if params.shutdown == Shutdown::Keep => {
+            "A client that is shut down leaves its lock behind"
+        }
+        name::SHUTDOWN => "A client that is shut down releases its lock",
+        name::DB_TIME => "The lock goes by the database’s clock",
+        name::POOL => "PgBouncer pools connections by transaction",
+        name::TOKEN => "A counter in Redis gives out fencing tokens",
+        name::RELEASE => "A release frees the lock, whoever has it",
+        name::EXTEND if params.extend == RenewMode::Blind => {
+            "A renewal extends the key, whoever has it"
+        }
+        name::EXTEND => "A renewal sets a key again that is gone",
+        name::RECHECK => "A waiter does not check that its own key still exists",
+        name::CLOCK => "Clocks are set little by little",
+        name::SEQUENCER => "The storage asks Chubby about each sequencer",
+        name::RESTART => "A server without memory stays away for a lease and 1 s",
+        name::WORK => return format!("The work takes {value}"),
+        name::HOLD => return format!("A holder keeps the lock for at least {value}"),
+        name::INTERVAL => return format!("Renewals are {value} apart"),
+        name::DEADLINE => return format!("A holder gives up if a renewal fails for {value}"),
+        name::CLIENTS => return format!("There are {value} clients"),
+        name::NODES => return format!("There are {value} servers"),
+        name::LATENCY => return format!("A message takes {value}"),
+        name::JITTER => return format!("A message can take up to {value} longer"),
+        name::RETRY => return format!("A waiter asks again after {value}"),
+        name::SEED => return format!("The random seed is {value}"),
+        name::TICK => return format!("ZooKeeper’s tick is {value}"),
+        name::LOCK_DELAY => return format!("The lock-delay is {value}"),
+        // The other labels are sentences, or lack only their value.
+        _ if matches!((key.get)(query), Value::Switch(_)) => key.label.unwrap_or(key.name),
+        _ => return format!("{} {value}", key.label.unwrap_or(key.name)),
+    };
+    fixed.into()
+}
+
 /// The name of a word that a key can have, or the word itself if it needs no other name.
 pub fn choice(key: &str, word: &'static str) -> &'static str {
     named(key, word).unwrap_or(word)
@@ -72,12 +123,12 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
         },
         name::RELEASE => match ReleaseMode::from_word(word)? {
             ReleaseMode::Safe => "Deletes the key if it is its own",
-            ReleaseMode::Naive => "Deletes the key, whosever it is",
+            ReleaseMode::Naive => "Deletes the key, whoever has it",
         },
         name::EXTEND => match RenewMode::from_word(word)? {
             RenewMode::Safe => "Fails",
             RenewMode::Naive => "Sets it anew if it is gone",
-            RenewMode::Blind => "Gives it more time, whosever it is",
+            RenewMode::Blind => "Gives it more time, whoever has it",
         },
         name::CLOCK => match ClockSetting::from_word(word)? {
             ClockSetting::Step => "At once",
@@ -114,16 +165,17 @@ fn lease(query: &Query) -> String {
 
 /// Why the library of a service would refuse these settings, if it would.
 pub fn why_refused(params: &Params) -> Option<String> {
-    let Params { lease, hold, .. } = params;
+    let (lease, hold) = (exact(params.lease), params.hold);
     Some(match refusal(params)? {
         BrokenRule::DeadlineAboveLease { deadline } => format!(
-            "client-go refuses deadline={deadline}: RenewDeadline must be below LeaseDuration, {lease} s."
+            "client-go refuses deadline={deadline}: RenewDeadline must be below LeaseDuration, {lease}."
         ),
         BrokenRule::DeadlineBelowRetry { deadline, retry } => format!(
-            "client-go refuses deadline={deadline}: RenewDeadline must be above 1.2 times RetryPeriod, {retry} s."
+            "client-go refuses deadline={deadline}: RenewDeadline must be above 1.2 times RetryPeriod, {}.",
+            exact(retry)
         ),
         BrokenRule::HoldAboveLease => format!(
-            "ShedLock refuses hold={hold}: lockAtLeastFor must not be above lockAtMostFor, {lease} s."
+            "ShedLock refuses hold={hold}: lockAtLeastFor must not be above lockAtMostFor, {lease}."
         ),
     })
 }

@@ -4,7 +4,7 @@ use super::blame::{CarelessRenewal, careless_renewal};
 use crate::analysis::diagnosis::{Cause, Finding};
 use crate::analysis::run::{NEVER, Overlap, Run, Saved, Turn};
 use crate::link::schema;
-use crate::sim::{ClientId, Duration, GaveUp, Policy, Property, Token};
+use crate::sim::{ClientId, Duration, GaveUp, Policy, Property, Token, WhatIf};
 
 /// What a run shows of a harm, besides its victims.
 #[derive(Clone, PartialEq, Debug)]
@@ -104,11 +104,13 @@ pub struct FreeLock {
 /// What a leader achieved by giving up.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Price {
-    /// Nothing, since the storage's check protects the data anyway.
+    /// Nothing this time: the run in which it holds on is safe.
     Needless,
+    /// Too little: the run is not safe all the same.
+    InVain,
     /// Nothing, since its lease was over long before.
     TooLate,
-    /// No two leaders could work at once.
+    /// The run in which it holds on is not safe.
     Safety,
 }
 
@@ -227,12 +229,16 @@ fn price(run: &Run) -> Price {
                     .is_some_and(|end| at.since(end) > Duration::from_secs(2))
         })
     });
-    if run.trace.outcome.is_guarded {
-        Price::Needless
-    } else if is_late {
+    let setup = *run.setup();
+    let until = run.trace.end + setup.profile().finite_lease() + setup.handover();
+    if run.trace.outcome.is_unsafe() {
+        Price::InVain
+    } else if is_late && !run.trace.outcome.is_guarded {
         Price::TooLate
-    } else {
+    } else if WhatIf::HoldOn.outcome(setup, until).is_some_and(|it| it.is_unsafe()) {
         Price::Safety
+    } else {
+        Price::Needless
     }
 }
 

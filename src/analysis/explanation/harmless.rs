@@ -39,8 +39,6 @@ pub enum Harmless {
         waiter: ClientId,
         /// From its request until it had the lock.
         length: Duration,
-        /// Whether only TCP keepalive ended the dead client's lock.
-        by_keepalive: bool,
     },
     /// A client crashed, and nobody waited for its lease.
     Crashed {
@@ -98,8 +96,13 @@ pub enum Fate {
 pub enum Calm {
     /// The pool happened to choose the right connections.
     LuckyPool,
-    /// A lock ended without a release, but no write came late.
-    NoLateWrite,
+    /// A client lost the lock before it could release it, but no write came late.
+    NoLateWrite {
+        /// The first such client.
+        client: ClientId,
+        /// Whether it had saved by then.
+        had_saved: bool,
+    },
     /// A froze, and woke up in time.
     WokeInTime {
         /// Whether a write was slow too.
@@ -126,8 +129,7 @@ pub struct Leadership {
     pub first: ClientId,
     /// What became of its term.
     pub term: Term,
-    /// The longest time without work.
-    pub idle: Option<Duration>,
+
     /// The first client whose write was refused.
     pub refused: Option<ClientId>,
 }
@@ -220,18 +222,17 @@ fn gave_up(run: &Run, attempt: &ClientAttempt) -> Option<Harmless> {
     Some(Harmless::GaveUp { client, why, left, sequel: sequel(run, client) })
 }
 
-/// The next holder counts only if it waited for the lease of the dead client.
+/// The next holder counts only if it waited for the lock of the dead client.
 fn waited(run: &Run, dead: &ClientAttempt) -> Option<Harmless> {
     let crashed = dead.crashed?;
     let place = run.turns.iter().position(|turn| {
         turn.client == dead.id
             && turn.span.to > crashed
-            && matches!(turn.why, Some(Ended::Expired | Ended::Disconnected))
+            && matches!(turn.why, Some(Ended::Expired | Ended::Disconnected | Ended::Revoked))
     })?;
     let next = run.tries().find(|client| client.turn == Some(place + 1))?;
     let asked = next.asked.filter(|asked| *asked < run.turns[place].span.to)?;
-    let (length, by_keepalive) = (next.got?.since(asked), run.has_keepalive_timeout());
-    Some(Harmless::Waited { waiter: next.id, length, by_keepalive })
+    Some(Harmless::Waited { waiter: next.id, length: next.got?.since(asked) })
 }
 
 fn calm(run: &Run) -> Calm {
@@ -241,8 +242,11 @@ fn calm(run: &Run) -> Calm {
     let has_slow_write = run.arrivals().iter().any(|arrival| arrival.is_slow);
     if run.setup().profile().is_pooled() {
         Calm::LuckyPool
-    } else if run.turns.iter().any(|turn| turn.why.is_some_and(|why| why != Ended::Released)) {
-        Calm::NoLateWrite
+    } else if let Some(&Turn { client, span, .. }) =
+        run.turns.iter().find(|turn| turn.why.is_some_and(|why| why != Ended::Released))
+    {
+        let had_saved = run.saved.iter().any(|it| it.write.client == client && it.at <= span.to);
+        Calm::NoLateWrite { client, had_saved }
     } else if a.freezes.iter().any(|freeze| is_held(freeze.from)) {
         Calm::WokeInTime { has_slow_write }
     } else if has_slow_write {
@@ -274,10 +278,5 @@ fn leadership(run: &Run) -> Leadership {
         }
         None => Term::Undisturbed,
     };
-    Leadership {
-        first: first.id,
-        term,
-        idle: run.longest_idle().map(|idle| idle.length()),
-        refused: run.refused.first().map(|it| it.write.client),
-    }
+    Leadership { first: first.id, term, refused: run.refused.first().map(|it| it.write.client) }
 }

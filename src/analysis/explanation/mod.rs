@@ -1,10 +1,12 @@
 //! How a run came to its end: the diagnosis, with the evidence that the run has for it.
 
 mod blame;
+mod downtime;
 mod evidence;
 mod harmless;
 
 pub use blame::{Blame, CarelessRenewal, Culprit, Effect};
+pub use downtime::{Downtime, Holdup};
 pub use evidence::{Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 pub use harmless::{Calm, Fate, Harmless, Leadership, Sequel, Term};
 
@@ -22,6 +24,8 @@ pub struct Explanation {
     pub main: Account,
     /// Its other harms, the worst first.
     pub others: Vec<Case>,
+    /// The longest time without work. `None` if there is none that matters.
+    pub downtime: Option<Downtime>,
 }
 
 /// What decides the class of a run.
@@ -70,7 +74,12 @@ pub fn explain(run: &Run) -> Explanation {
         None => Account::Harmless(Harmless::of(run)),
     };
     let others = findings.iter().filter(|it| Some(*it) != worst).map(|it| case(run, it)).collect();
-    Explanation { diagnosis, main, others }
+    // A leader is there to work all the time. Others wait anyway, and a job only counts if it is missed.
+    let counts = match run.workload().is_scheduled() {
+        true => run.trace.outcome.missed > 0,
+        false => run.workload().keeps_lock() || *class == OutcomeClass::Safe,
+    };
+    Explanation { downtime: counts.then(|| Downtime::of(run)).flatten(), diagnosis, main, others }
 }
 
 fn case(run: &Run, finding: &Finding) -> Case {

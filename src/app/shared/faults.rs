@@ -256,7 +256,7 @@ fn Seconds(
     let printed = move || {
         value
             .get()
-            .map(|it| Kind::Seconds(ranges::FAULT).print(Value::Length(it)))
+            .map(|it| Kind::Seconds(ranges::FAULT).shown(Value::Length(it)))
             .unwrap_or_default()
     };
     let unit =

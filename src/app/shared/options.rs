@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use super::page::{Change, Page};
 use super::sentence::{FieldError, read};
 use crate::link::{KEYS, Key, Kind, Params, Query, schema};
-use crate::text::{list, renewal_meaning, service_name, settings};
+use crate::text::{renewal_meaning, service_name, settings};
 
 /// What has a place in the sentence above the picture.
 static IN_SENTENCE: [&Key; 7] = [
@@ -64,14 +64,11 @@ fn reset(page: Page) {
 pub fn Also(page: Page) -> impl IntoView {
     let settings = move || {
         let query = page.query.get();
-        let name = |key: &Key| {
-            format!("{}: {}", key.label.unwrap_or(key.name), settings::value(key, &query))
-        };
-        list(&changed(&query).map(name).collect::<Vec<String>>())
+        changed(&query).map(|key| settings::statement(key, &query) + ". ").collect::<String>()
     };
     view! {
         <p>
-            "Also: " <b>{settings}</b> ". "
+            "Changed options: " <b>{settings}</b>
             <button class="txt line" hidden=move || page.is_fixed() on:click=move |_| reset(page)>"Undo"</button>
         </p>
     }
@@ -121,7 +118,7 @@ fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> 
 #[component]
 pub fn Setting(page: Page, key: &'static Key) -> impl IntoView {
     let name = key.label.unwrap_or(key.name);
-    let value = move || key.kind.print((key.get)(&page.query.get()));
+    let value = move || key.kind.shown((key.get)(&page.query.get()));
     let class = move || {
         if (key.get)(&page.query.get()) == key.default() { "opt" } else { "opt new" }
     };

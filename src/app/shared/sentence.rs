@@ -97,7 +97,7 @@ fn Whole(page: Page) -> impl IntoView {
                 "checks " <Choice page key=&schema::STORAGE label="What the storage checks" words=checks /> "."
             </span>
             <span hidden=move || !reads_show()>
-                " Reads " <Choice page key=&schema::MARK label="Whether reads show the token" words=reads /> "."
+                " Clients send their token " <Choice page key=&schema::MARK label="When clients send their token" words=reads /> "."
             </span>
             {move || implied(&page.query.get().params.settled())}
         </p>
@@ -154,7 +154,7 @@ fn Scenarios(page: Page) -> impl IntoView {
 }
 
 fn reads(_: &Params) -> Words {
-    vec![("on", "show the token too".into(), true), ("off", "show nothing".into(), true)]
+    vec![("on", "with reads too".into(), true), ("off", "only with writes".into(), true)]
 }
 
 /// What the storage can check.
@@ -208,7 +208,7 @@ pub fn Choice(
 /// A length in the sentence, in seconds.
 #[component]
 pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoView {
-    let printed = move || key.kind.print((key.get)(&page.query.get()));
+    let printed = move || key.kind.shown((key.get)(&page.query.get()));
     let unit = move || key.kind.unit((key.get)(&page.query.get()));
     let step = move |by: i32| {
         let now = page.query.get_untracked();
@@ -262,7 +262,7 @@ impl FieldError {
 
     /// Takes what was typed. What is not possible is explained, and changes nothing.
     pub fn enter(self, page: Page, key: &Key, input: &web_sys::HtmlInputElement) {
-        let now = || key.kind.print((key.get)(&page.query.get_untracked()));
+        let now = || key.kind.shown((key.get)(&page.query.get_untracked()));
         match key.kind.parse_typed(&input.value()) {
             Ok(value) => {
                 page.change(Change::Step, |params| read(key, &key.kind.print(value), params))

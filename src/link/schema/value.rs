@@ -4,7 +4,9 @@ use std::ops::RangeInclusive;
 
 use super::controls::Controls;
 use crate::link::inquiry::Ask;
-use crate::link::lengths::{MICROS_PER_MILLI, parse_decimal, parse_seconds, print_seconds};
+use crate::link::lengths::{
+    FIRST_IN_MINUTES, MICROS_PER_MILLI, in_units, parse_decimal, parse_seconds, print_seconds,
+};
 use crate::link::quiz::{Quiz, Subject};
 use crate::link::starts::Starts;
 use crate::link::{faults, ranges};
@@ -179,12 +181,23 @@ impl Kind {
         }
     }
 
-    /// The unit to show after a printed value, with a space. Empty if the value brings its own.
+    /// A value as a field shows it. A length in minutes has its units in the field.
+    pub fn shown(&self, value: Value) -> String {
+        match (self, value) {
+            (Kind::Seconds(_) | Kind::SecondsOr(..), Value::Length(length))
+                if length >= FIRST_IN_MINUTES =>
+            {
+                in_units(length)
+            }
+            _ => self.print(value),
+        }
+    }
+
+    /// The unit after the field, with a space. Empty if the value brings its own.
     pub fn unit(&self, value: Value) -> &'static str {
-        let is_bare = self.print(value).ends_with(|last: char| last.is_ascii_digit());
         match (self, value.length()) {
             (Kind::Millis(_), _) => " ms",
-            (_, Some(_)) if is_bare => " s",
+            (_, Some(length)) if length < FIRST_IN_MINUTES => " s",
             (_, Some(_) | None) => "",
         }
     }

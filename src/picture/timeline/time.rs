@@ -1,12 +1,13 @@
 //! Draws the time axis and the line for the present moment.
 
 use super::{Drawing, Layer};
+use crate::link::FIRST_IN_MINUTES;
 use crate::picture::collision::Weight;
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;
 use crate::picture::shape::{Look, Pen, Point};
 use crate::sim::Time;
-use crate::text::{MOST_IN_SECONDS, instant};
+use crate::text::instant;
 
 const MINUTE: u64 = 60_000_000;
 const HOUR: u64 = 60 * MINUTE;
@@ -118,7 +119,7 @@ impl Drawing<'_> {
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
         // In a long run every number has its units, and whole minutes come first.
-        let is_long = self.axis.end() > Time::ZERO + MOST_IN_SECONDS;
+        let is_long = self.axis.end() >= Time::ZERO + FIRST_IN_MINUTES;
         let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
         for (at, unit) in
             minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))

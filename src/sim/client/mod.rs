@@ -100,8 +100,8 @@ pub struct Client {
 
 impl Client {
     /// A client that is about to ask for the lock when its time has come.
-    pub fn new(id: ClientId, setup: &Setup, context: &mut Context) -> Client {
-        let (profile, options) = (setup.profile(), setup.lock_options(id));
+    pub fn new(id: ClientId, setup: &Setup, protocol: LockClient, context: &mut Context) -> Client {
+        let options = *protocol.options();
         if options.waits {
             context.set_timer(id, setup.clients[id].start, Timer::Ask);
         }
@@ -110,7 +110,7 @@ impl Client {
             setup: setup.clients[id],
             workload: setup.workload,
             task: Task::new(setup.workload),
-            protocol: LockClient::new(id, profile.protocol, profile.servers, options),
+            protocol,
             phase: if options.waits { Phase::Waiting } else { Phase::Idle },
             hold: None,
             clock: ClientClock::default(),

@@ -26,6 +26,8 @@ pub struct LockOptions {
     pub interval: Duration,
     /// How long it tries to renew before it gives up, if it has a deadline.
     pub deadline: Option<Duration>,
+    /// How long it waits for a request that hangs, if its protocol can tell that from a lost one.
+    pub request_timeout: Duration,
     /// The longest time that a message takes without a fault.
     pub longest_trip: Duration,
 }

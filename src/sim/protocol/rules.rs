@@ -168,11 +168,18 @@ pub struct Polling {
 pub struct RecordRules {
     /// Whether a waiter draws the waits that delay its takeover most.
     pub is_unlucky: bool,
+    /// How many times as often as usual a waiter reads the record.
+    pub polls_per_interval: u64,
     /// Whose name a release clears.
     pub release: ReleaseMode,
 }
 
 impl RecordRules {
+    /// How long a client with this deadline for renewals waits for a request that hangs.
+    pub fn request_timeout(deadline: Duration) -> Duration {
+        (deadline / 2).max(Duration::from_secs(1))
+    }
+
     /// How much longer than its interval a waiter may wait between two tries, at random.
     pub fn jitter(interval: Duration) -> Duration {
         interval * 6 / 5

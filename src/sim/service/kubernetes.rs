@@ -46,6 +46,7 @@ impl Kubernetes {
             protocol: Protocol::Record(RecordRules {
                 release: self.release,
                 is_unlucky: self.is_unlucky,
+                polls_per_interval: 1,
             }),
             servers: 1,
             granted_lease,

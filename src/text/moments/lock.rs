@@ -118,7 +118,11 @@ impl Narrator<'_> {
     }
 
     fn loss(&self, me: ClientId, heeded: bool, assumed: bool) -> String {
-        let but = if heeded { String::new() } else { format!(" {me} does not ask it.") };
+        let but = if heeded {
+            String::new()
+        } else {
+            format!(" {me} does not check for that, and goes on.")
+        };
         if assumed {
             format!(
                 "{me}’s library has heard nothing for too long, and assumes that the lock is lost.{but}"

@@ -89,7 +89,7 @@ impl Narrator<'_> {
         Some(match *moment {
             WorkMoment::Read { ref role, .. } => match role.as_ref()? {
                 ReadRole::Fences(token) => {
-                    format!("{me} reads the file, and shows its token, {token}.")
+                    format!("{me} reads the file. The storage remembers its token, {token}.")
                 }
                 ReadRole::Overtaken => {
                     format!("{me} gets its copy of the file, which was read before that save.")

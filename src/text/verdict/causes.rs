@@ -25,13 +25,20 @@ pub fn clauses(Blame { struck, masked }: &Blame, params: &Params) -> String {
     )
 }
 
-/// The same as the beginning of a sentence. A service keeps the spelling of its name, as etcd does.
+/// The same as the beginning of a sentence.
 pub fn opening(blame: &Blame, params: &Params) -> String {
-    let begins_with_service = matches!(
-    blame.struck.first(),
-    Some(Culprit::Fault(fault, _)) if fault.target == Target::Service || fault.kind == FaultKind::Split
-    );
-    let clauses = clauses(blame, params);
+    let is_name =
+        matches!(blame.struck.first(), Some(Culprit::Fault(it, _)) if begins_with_service(it));
+    sentence_case(clauses(blame, params), is_name)
+}
+
+/// Whether the clause for a fault begins with the name of the service.
+pub fn begins_with_service(fault: &Fault) -> bool {
+    fault.target == Target::Service || fault.kind == FaultKind::Split
+}
+
+/// A service keeps the spelling of its name at the beginning of a sentence, as etcd does.
+pub fn sentence_case(clauses: String, begins_with_service: bool) -> String {
     if begins_with_service { clauses } else { capital(&clauses) }
 }
 

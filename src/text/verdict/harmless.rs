@@ -1,19 +1,21 @@
 //! Title and reason for a run without harm.
 
+use super::downtime::{faults, reasons, rules};
 use super::{Finale, data_of};
 use crate::analysis::Run;
-use crate::analysis::explanation::{Calm, Fate, Harmless, Leadership, Sequel, Term};
+use crate::analysis::explanation::{Calm, Downtime, Fate, Harmless, Leadership, Sequel, Term};
 use crate::analysis::run::Refused;
+use crate::link::Params;
 use crate::sim::{ClientId, Duration, GaveUp, Refusal, ServiceKind, Setup};
 use crate::text::names::{clients, policy_name, service_name};
 use crate::text::phrases::{about, number, seconds};
 
 const NOTHING_LOST: &str = "Nothing is lost.";
 
-pub fn finale(run: &Run, harmless: Harmless) -> Finale {
+pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Finale {
     let reason = match harmless {
         Harmless::JobsDone { dropped, skipped } => return jobs_done(dropped, skipped),
-        Harmless::Led(leadership) => return led(leadership, run.params.service),
+        Harmless::Led(leadership) => return led(leadership, &run.params, downtime),
         Harmless::Refused { refusal, reader, sequel, has_saved_later } => {
             let title = match refusal.late || sequel != Sequel::None {
                 true => safe_data(run),
@@ -36,10 +38,12 @@ pub fn finale(run: &Run, harmless: Harmless) -> Finale {
             let check = policy_name(run.setup().check.policy());
             format!("{}The check of {check} protects the data.", late.unwrap_or_default())
         }
-        Harmless::Waited { waiter, length, by_keepalive } => {
-            let why =
-                if by_keepalive { " Only TCP keepalive noticed the silent host." } else { "" };
-            format!("{waiter} had to wait for {}.{why}", about(length))
+        Harmless::Waited { waiter, length } => {
+            let why = downtime.map(|it| reasons(it, &run.params, &[])).unwrap_or_default();
+            return Finale::new(
+                NOTHING_LOST,
+                format!("{waiter} had to wait for {}.{why}", about(length)),
+            );
         }
         Harmless::Crashed { client, has_saved: true } => {
             format!("{client} crashed, but its data is saved.")
@@ -48,7 +52,11 @@ pub fn finale(run: &Run, harmless: Harmless) -> Finale {
         Harmless::Unsaved(client, it) => format!("{client} {}, and saved nothing.", fate(it)),
         Harmless::WentWell { are_all_saved, calm } => went_well(run.setup(), are_all_saved, calm),
     };
-    Finale::new(NOTHING_LOST, reason)
+    // A wait for a client that is frozen, or for its lease, is no news.
+    let wait = downtime.filter(|it| !it.holdups.is_empty()).map(|it| {
+        format!(" Nobody worked for {}.{}", about(it.length), reasons(it, &run.params, &[]))
+    });
+    Finale::new(NOTHING_LOST, reason + &wait.unwrap_or_default())
 }
 
 fn safe_data(run: &Run) -> String {
@@ -84,7 +92,7 @@ fn refused(
         (Refusal::Token { highest }, Some(token)) if refusal.late => {
             return match reader {
                 Some(reader) => format!(
-                    "{reader} showed {highest} when it read. So {token} came too late, and {client} {then}."
+                    "{reader} sent token {highest} with its read. So {token} came too late, and {client} {then}."
                 ),
                 None => format!(
                     "Each new holder gets a higher number, its fencing token. {token} came too late, \
@@ -146,7 +154,12 @@ fn went_well(setup: &Setup, are_all_saved: bool, calm: Calm) -> String {
         Calm::LuckyPool => {
             "That was luck: the pool chooses the connections. Try another seed.".into()
         }
-        Calm::NoLateWrite => "A lock ended without a release, but no write came late.".into(),
+        Calm::NoLateWrite { client, had_saved: true } => {
+            format!("{client} lost the lock, but only after it had saved.")
+        }
+        Calm::NoLateWrite { client, had_saved: false } => {
+            format!("{client} lost the lock, but each write was based on the newest data.")
+        }
         Calm::WokeInTime { has_slow_write: true } => format!("{WOKE} {SLOW}"),
         Calm::WokeInTime { has_slow_write: false } => WOKE.into(),
         Calm::SlowWrite => SLOW.into(),
@@ -172,26 +185,41 @@ fn jobs_done(dropped: Option<ClientId>, skipped: Option<ClientId>) -> Finale {
     Finale::new("Each e-mail arrives once.", reason)
 }
 
-fn led(Leadership { first, term, idle, refused }: Leadership, service: ServiceKind) -> Finale {
-    let title = match (term, idle.map(about)) {
+fn led(
+    Leadership { first, term, refused }: Leadership,
+    params: &Params,
+    downtime: Option<&Downtime>,
+) -> Finale {
+    let title = match (term, downtime.map(|it| about(it.length))) {
         (Term::Ended { .. }, Some(idle)) => format!("No leader for {idle}."),
         (Term::Ended { successor, .. }, None) => format!("{successor} leads now."),
         (_, Some(idle)) => format!("No work for {idle}."),
-        (_, None) => format!("{first} keeps leading."),
+        (_, None) => format!("{first} stays the leader."),
     };
-    let what = match term {
-        Term::Ended { fate: end, successor } => {
+    let cause = downtime.and_then(|it| faults(&it.faults, &params.setup()));
+    let what = match (term, cause) {
+        (Term::Ended { successor, .. }, Some(cause))
+            if downtime.is_some_and(|it| it.faults.len() > 1) =>
+        {
+            format!("{cause}. Then {successor} took over.")
+        }
+        (Term::Ended { successor, .. }, Some(cause)) => {
+            format!("{cause}, and {successor} took over.")
+        }
+        (Term::Ended { fate: end, successor }, None) => {
             format!("{first} {}, and {successor} took over.", end.map_or("lost the lock", fate))
         }
-        Term::Paused => format!("{first} stood still, and then went on."),
-        Term::Outage { length, has_lapsed } => format!(
+        (Term::Paused, Some(cause)) => format!("{cause}. Then {first} went on."),
+        (Term::Paused, None) => format!("{first} stood still, and then went on."),
+        (Term::Outage { length, has_lapsed }, _) => format!(
             "{} was down for {}, and {first} went on{}.",
-            service_name(service),
+            service_name(params.service),
             seconds(length),
             if has_lapsed { ", even after its own lease was over" } else { "" }
         ),
-        Term::Undisturbed => format!("Only {first} led."),
+        (Term::Undisturbed, _) => "Nothing stopped its work, and nobody else began to lead.".into(),
     };
+    let why = downtime.map(|it| rules(it, params, &[])).unwrap_or_default();
     let refused = refused.map(|client| format!(" The storage refused {client}’s write."));
-    Finale::new(title, format!("{what}{} {NOTHING_LOST}", refused.unwrap_or_default()))
+    Finale::new(title, format!("{what}{why}{} {NOTHING_LOST}", refused.unwrap_or_default()))
 }

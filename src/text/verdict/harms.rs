@@ -3,7 +3,9 @@
 use super::causes::{careless_renewal, opening};
 use super::data_of;
 use crate::analysis::Run;
-use crate::analysis::explanation::{Case, Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
+use crate::analysis::explanation::{
+    Case, Culprit, Evidence, FreeLock, Luck, Overwrite, Price, Stranded,
+};
 use crate::analysis::run::Turn;
 use crate::sim::{Ended, OutcomeClass, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
@@ -64,9 +66,14 @@ pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
 /// The causes, and how they led to the harm.
 pub fn reason(run: &Run, case: &Case) -> String {
     let service = service_name(run.params.service);
-    let lease = match case.outlasts_lease {
-        true => format!(" on a lease of {}", seconds(run.setup().granted_lease())),
-        false => String::new(),
+    let is_of_client =
+        |it: &Culprit| !matches!(it, Culprit::Fault(fault, _) if fault.target.client().is_none());
+    let lease = match (case.outlasts_lease, seconds(run.setup().granted_lease())) {
+        (true, lease) if case.blame.struck.iter().all(is_of_client) => {
+            format!(" on a lease of {lease}")
+        }
+        (true, lease) => format!(". The lease was {lease}"),
+        (false, _) => String::new(),
     };
     let how = match case.evidence {
         Evidence::Loss { ref restored, overwrite, .. } => {
@@ -110,7 +117,10 @@ pub fn reason(run: &Run, case: &Case) -> String {
 pub fn price(case: &Case) -> &'static str {
     let Evidence::Stepdown { price, .. } = case.evidence else { return "" };
     match price {
-        Price::Needless => " It could not know that the lock was still its own.",
+        Price::Needless => {
+            " Holding on would have been safe this time, but a leader cannot know that."
+        }
+        Price::InVain => "",
         Price::TooLate => " It stopped only after its lease was over, too late to be safe.",
         Price::Safety => " Giving up is the price of safety.",
     }
@@ -190,13 +200,12 @@ fn duplicate(
 fn missed(run: &Run, blocker: Option<Turn>, row: usize) -> String {
     let blocker = blocker
         .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
-    let delay =
-        run.held_back.first().map(|it| format!(" The lock-delay added {}.", about(it.length())));
+
     let count = match row {
         1 => "One job was".into(),
         many => format!("{} jobs in a row were", capital(&number(many))),
     };
     // How often that recurs depends on the length of the run.
     let again = if run.trace.outcome.missed as usize > row { ", and others too" } else { "" };
-    format!("{}{} {count} missed{again}.", blocker.unwrap_or_default(), delay.unwrap_or_default())
+    format!("{} {count} missed{again}.", blocker.unwrap_or_default())
 }

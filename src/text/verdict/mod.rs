@@ -1,12 +1,16 @@
 //! The explanation of a run in words.
 
 mod causes;
+mod downtime;
 mod harmless;
 mod harms;
 
-use super::phrases::{number, owners, seconds};
+use super::phrases::{about, number, owners, seconds};
 use crate::analysis::Run;
-use crate::analysis::explanation::{Account, Case, Evidence, Explanation, Stranded};
+use crate::analysis::diagnosis::Cause;
+use crate::analysis::explanation::{
+    Account, Blame, Case, Downtime, Evidence, Explanation, Stranded,
+};
 use crate::sim::{ClientId, Duration, Ending, Property, Time};
 use causes::clauses;
 
@@ -25,16 +29,13 @@ pub struct Verdict {
 
 /// Words the explanation of a run.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, main, others } = explanation;
+    let Explanation { diagnosis, main, others, downtime } = explanation;
     let (Finale { title, mut reason }, worst) = match main {
         Account::Harm { case, conditions } => {
-            let also =
-                conditions.as_ref().map(|it| format!(" Also, {}.", clauses(it, &run.params)));
-            let reason = harms::reason(run, case) + &also.unwrap_or_default() + harms::price(case);
-            (Finale { title: harms::title(run, case) + ".", reason }, Some(&case.finding))
+            (harm(run, explanation, case, conditions.as_ref()), Some(&case.finding))
         }
         Account::Unknown => (Finale::new("The end is not known.", "Nothing is lost so far."), None),
-        Account::Harmless(harmless) => (harmless::finale(run, *harmless), None),
+        Account::Harmless(harmless) => (harmless::finale(run, *harmless, downtime.as_ref()), None),
     };
     for other @ Case { finding, blame, .. } in others {
         let title = harms::title(run, other);
@@ -52,12 +53,64 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             reason += &format!(" {title}.");
         }
     }
+    let is_outranked =
+        worst.is_some_and(|it| it.harm != Property::Stepdown) && run.workload().keeps_lock();
+    if let Some(downtime) = downtime.as_ref().filter(|_| is_outranked) {
+        let why = downtime::reasons(downtime, &run.params, &told(explanation));
+        reason += &format!(" Nobody led for {}.{why}", about(downtime.length));
+    }
     if run.trace.outcome.ending == Ending::CutShort {
         reason +=
             &format!(" The run is cut short after {}.", seconds(run.trace.end.since(Time::ZERO)));
     }
     let causes = diagnosis.causes().iter().map(|cause| cause.print(&run.params)).collect();
     Verdict { title, reason, causes, is_bad: diagnosis.class.is_harmful() }
+}
+
+/// The causes that the words about the harms have named.
+fn told(explanation: &Explanation) -> Vec<Cause> {
+    let conditions =
+        explanation.diagnosis.findings.first().into_iter().flat_map(|it| &it.conditions);
+    explanation
+        .diagnosis
+        .causes()
+        .into_iter()
+        .chain(conditions.copied().filter(Cause::is_fault))
+        .collect()
+}
+
+/// The worst harm of a run, and the time without work that came with it.
+fn harm(run: &Run, explanation: &Explanation, case: &Case, conditions: Option<&Blame>) -> Finale {
+    let also = conditions.map(|it| format!(" Also, {}.", clauses(it, &run.params)));
+    let (title, reason) =
+        (harms::title(run, case) + ".", harms::reason(run, case) + &also.unwrap_or_default());
+    let Some(downtime) = &explanation.downtime else {
+        return Finale::new(title, reason + harms::price(case));
+    };
+    let told = told(explanation);
+    let (length, why) = (about(downtime.length), downtime::reasons(downtime, &run.params, &told));
+    match case.finding.harm {
+        // The words about missed jobs have the length, and the lock that stood in their way.
+        _ if run.workload().is_scheduled() => Finale::new(
+            title,
+            reason
+                + &downtime::rules(
+                    &Downtime { awaited: None, ..downtime.clone() },
+                    &run.params,
+                    &told,
+                ),
+        ),
+        // The wait has cost more than the leader's decision.
+        Property::Stepdown if downtime.is_mostly_holdups => {
+            Finale::new(format!("No leader for {length}."), format!("{reason} {title}{why}"))
+        }
+        Property::Stepdown => Finale::new(
+            title,
+            format!("{reason} Nobody led for {length}.{why}{}", harms::price(case)),
+        ),
+        // The verdict comes to the wait after all harms.
+        _ => Finale::new(title, reason),
+    }
 }
 
 /// The answer to the question how long A's fault may last, if this length is the first that loses

@@ -18,7 +18,7 @@ const SOLUTIONS: Action[][] = [
   [ADD, what("has its data held up")],
   [["textbox", "Lease", "19"]],
   [lasts("5.2")],
-  [["checkbox", "Reads show the token too"]],
+  [["checkbox", "Clients send their token with reads too"]],
   FAILOVER,
   [ADD, what("cannot reach server 1"), at("0"), ADD, ["combobox", "Who", "Server 2"], what("dies, and forgets its locks"), at("0.1"), lasts("0.1")],
   [["button", "It cannot be done"]],

@@ -11,7 +11,7 @@ for (const [entry, harm, button, result] of [
   ["cron:late", "The e-mail is sent twice.", "Send it once", "Each e-mail arrives once."],
   ["cron:crash", /The job did not run for 24\sh/, "Miss fewer jobs", "The job did not run for 10 min."],
   ["leader:hang", "No leader works any more.", "Get the work going", /No leader for/],
-  ["leader:outage", "A gave up, though it was healthy.", "Ride out this outage", "A keeps leading."],
+  ["leader:outage", "A gave up, though it was healthy.", "Ride out this outage", "A stays the leader."],
 ] as const) {
   test(`the story ${entry} shows its harm, and the next button helps`, async ({ page }) => {
     const heard = complaints(page);

@@ -172,7 +172,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
     let delayed = linked(&[cut, "&restart=delayed"].concat());
     assert_eq!(search(delayed, wanted).counterexample, None);
     let told = bounds_in_words(&Scope::new(&delayed.checked().expect("it is possible"), wanted));
-    assert!(told.contains("A server is down for 6 seconds."), "{told}");
+    assert!(told.contains("A server is down for 6 s."), "{told}");
 }
 
 #[test]
@@ -312,10 +312,10 @@ fn told(link: &str, text: &str) -> String {
 fn bounds_name_only_the_faults_that_the_service_can_have() {
     let etcd = told("scenario=normal", "late:2");
     assert!(etcd.starts_with("At most two faults are added to the run: a freeze"), "{etcd}");
-    assert!(etcd.contains("after 13 seconds at the latest"), "{etcd}");
+    assert!(etcd.contains("after 13 s at the latest"), "{etcd}");
     assert!(!etcd.contains("clock"), "{etcd}");
     let redis = told("service=redis", "late:1:jump");
-    assert!(redis.contains("A clock jumps by 2.5 or 6 seconds."), "{redis}");
+    assert!(redis.contains("A clock jumps by 2.5 s or 6 s."), "{redis}");
     assert!(redis.contains("A fault begins at any step of the first 48 h. A"), "{redis}");
     for text in ["late:1:jump", "late:1:none"] {
         assert_eq!(
@@ -342,7 +342,7 @@ fn bounds_say_when_faults_begin_except_for_a_late_write() {
     }
     let delay = told("scenario=normal", "late:1:delay");
     assert!(!delay.contains("begins"), "{delay}");
-    assert!(delay.ends_with("at most 13 seconds late; no other message is late."), "{delay}");
+    assert!(delay.ends_with("at most 13 s late; no other message is late."), "{delay}");
 }
 
 #[test]
@@ -367,7 +367,7 @@ fn bounds_say_what_is_left_to_chance_and_not_tried() {
 
 #[test]
 fn bounds_say_that_not_all_schedules_of_several_faults_are_counted() {
-    let words = "Schedules that turn out alike are not all counted.";
+    let words = "If two runs come to the same state, only one of them is followed and counted.";
     assert!(told("", "late:2").contains(words));
     assert!(!told("", "late:1").contains(words));
 }

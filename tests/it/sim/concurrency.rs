@@ -17,7 +17,11 @@ const TWO_LEADERS: &str =
 fn a_job_that_outlasts_its_lock_runs_beside_the_next_one() {
     let trace = linked(OVERRUN);
     assert_eq!(trace.outcome.class(), Concurrent);
-    assert!(said(&trace).starts_with("A and B ran the job at once for "), "{}", said(&trace));
+    assert!(
+        said(&trace).starts_with("A and B ran the job at once for 5 min. The work took 10 min"),
+        "{}",
+        said(&trace)
+    );
     assert!(log_text(&trace.sorted()).contains("A and B both run the job"));
     assert!(run(remedy(&trace)).outcome.work_overlap.is_zero());
     for bad in ["overlap:0", "concurrent:0"] {

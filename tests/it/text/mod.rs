@@ -2,6 +2,8 @@
 
 mod chooser;
 mod corners;
+mod downtime;
 mod goldens;
 mod sentences;
 mod verdict;
+mod words;

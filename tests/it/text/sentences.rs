@@ -160,7 +160,7 @@ fn a_client_that_is_out_of_touch_again_and_again_takes_only_a_few_lines() {
     let first = [doubt, " That happens 4 times."].concat();
     let (back, lost) = (
         "A is in touch with ZooKeeper again.",
-        "A’s library has heard nothing for too long, and assumes that the lock is lost. A does not ask it.",
+        "A’s library has heard nothing for too long, and assumes that the lock is lost. A does not check for that, and goes on.",
     );
     assert_eq!(told, [&first, back, doubt, lost]);
     // Here each answer comes a moment too late.

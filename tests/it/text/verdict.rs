@@ -3,7 +3,9 @@
 use lock_simulator::analysis::{Run, next_step};
 use lock_simulator::link::schema::WORK;
 use lock_simulator::picture::{Scene, export};
-use lock_simulator::sim::{Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind};
+use lock_simulator::sim::{
+    Ended, Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind,
+};
 use lock_simulator::text::{button, log_text, sentence};
 
 use crate::support::{Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of};
@@ -18,7 +20,7 @@ fn the_verdict_says_what_went_wrong_and_why() {
         ("service=zookeeper", "A froze for 8 s on a lease of 5 s"),
         ("scenario=check-pause", "A froze for 8 s"),
         ("service=redis&scenario=overrun", "A’s work took 8 s on a lease of 5 s."),
-        ("service=redis&scenario=normal&work=300", "The work took 300 s on a lease of 5 s."),
+        ("service=redis&scenario=normal&work=300", "The work took 5 min on a lease of 5 s."),
         ("scenario=delay", "A’s write was 8 s late"),
         ("scenario=normal&latency=700&lease=2&renew=off", "Renewal was off"),
         (
@@ -193,7 +195,7 @@ fn statements_that_were_once_false_are_true() {
         ),
         (
             "again=on&scenario=custom&faults=pause:A:write~0.01:8",
-            "Both are saved. A lock ended without a release",
+            "Both are saved. A lost the lock, but only after it had saved.",
         ),
         (
             "service=zookeeper&lease=30&work=5&obey=on&scenario=custom&faults=failover:service:1",
@@ -285,7 +287,16 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("never runs again", outcome.ending == Ending::Deadlock);
         claim("No leader works", outcome.ending == Ending::Deadlock);
         claim("was down", has(&trace, |kind| matches!(kind, EventKind::OutageBegan { .. })));
-        claim("keeps leading", outcome.waits.len() == 1);
+        claim("stays the leader", outcome.waits.len() == 1);
+        claim(
+            "TCP keepalive",
+            has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Disconnected, .. })),
+        );
+        claim("lock-delay", has(&trace, |kind| matches!(kind, EventKind::HeldBack { .. })));
+        claim(
+            "had to run out",
+            has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Expired, .. })),
+        );
         claim("never expires", params.setup().granted_lease().finite().is_none());
         assert_eq!(
             said.contains("cut short"),

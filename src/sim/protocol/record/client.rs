@@ -12,9 +12,6 @@ use crate::sim::protocol::options::{
 use crate::sim::protocol::rules::RecordRules;
 use crate::sim::time::{Duration, Time};
 
-/// The shortest timeout of a request (`NewFromKubeconfig`).
-const LEAST_TIMEOUT: Duration = Duration::from_secs(1);
-
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Role {
     Candidate,
@@ -144,8 +141,8 @@ impl RecordLock {
             return None;
         }
         if reply == Reply::Stalled && self.asked == Some(asked) {
-            let timeout = (self.options.deadline.unwrap_or_default() / 2).max(LEAST_TIMEOUT);
-            let until = *self.stalled_until.insert((asked + timeout).max(context.now));
+            let until =
+                *self.stalled_until.insert((asked + self.options.request_timeout).max(context.now));
             context.set_timer(self.id, until, Timer::RoundOver(asked));
             return None;
         }
@@ -218,6 +215,7 @@ impl RecordLock {
                             + context.random.up_to(RecordRules::jitter(self.options.interval))
                     }
                 };
+                let retry_in = retry_in / self.rules.polls_per_interval;
                 Some(LockEvent::Refused { won: 0, answered, retry_in })
             }
             Role::Holder | Role::GivenUp => {

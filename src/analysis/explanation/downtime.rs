@@ -1,0 +1,100 @@
+//! For how long nobody worked, and why that long. Like all causes, these are found by running again.
+
+use crate::analysis::run::{NEVER, Run};
+use crate::sim::{ClientId, Duration, Ended, Fault, Setup, WhatIf, World};
+
+/// The longest time in a run in which a live client wanted to work, and nobody did.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Downtime {
+    /// How long it lasted.
+    pub length: Duration,
+    /// The faults without each of which it would have been shorter.
+    pub faults: Vec<Fault>,
+    /// The client that had the lock meanwhile.
+    pub holder: Option<ClientId>,
+    /// What ended that client's lock, if the next one had to wait for that.
+    pub awaited: Option<Ended>,
+    /// The rules without each of which it would have been shorter, in the order in which they act.
+    pub holdups: Vec<Holdup>,
+    /// Whether it is longer than a lease, and those rules account for most of it.
+    pub is_mostly_holdups: bool,
+}
+
+/// A rule that keeps the next client waiting.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Holdup {
+    /// A client that stops does not release its lock.
+    NoRelease,
+    /// The lock has a minimum hold.
+    Hold,
+    /// The service keeps a session for twice its lease.
+    Grace,
+    /// Only TCP keepalive notices a silent host.
+    Keepalive,
+    /// The lock is held back after its holder has failed.
+    LockDelay,
+    /// A waiter asks only now and then.
+    Polling,
+}
+
+/// Each rule, and how to run without it.
+const HOLDUPS: [(Holdup, WhatIf); 6] = [
+    (Holdup::NoRelease, WhatIf::Release),
+    (Holdup::Hold, WhatIf::NoHold),
+    (Holdup::Grace, WhatIf::NoGrace),
+    (Holdup::Keepalive, WhatIf::NoKeepalive),
+    (Holdup::LockDelay, WhatIf::NoLockDelay),
+    (Holdup::Polling, WhatIf::EagerWaiters),
+];
+
+/// A rule that costs less than this is not worth a sentence.
+const LEAST_COST: Duration = Duration::from_millis(500);
+
+impl Downtime {
+    /// `None` if somebody always worked, or if the end of that time is not in the run.
+    pub(super) fn of(run: &Run) -> Option<Downtime> {
+        let span = run.longest_idle().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
+        let (setup, length, end) = (*run.setup(), span.length(), run.trace.end);
+        let turn =
+            run.turns.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
+        let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.why);
+        // Without a rule, a lock can also end that has not ended in this run. That is not its cost.
+        let has_acted = |(holdup, _): &(Holdup, WhatIf)| match holdup {
+            Holdup::NoRelease | Holdup::Grace => why == Some(Ended::Expired),
+            Holdup::Keepalive => why == Some(Ended::Disconnected) && run.has_keepalive_timeout(),
+            Holdup::LockDelay => {
+                run.held_back.iter().any(|it| it.to > span.from && it.from < span.to)
+            }
+            Holdup::Hold | Holdup::Polling => true,
+        };
+        let matters = |saved: Duration| saved * 20 > length;
+        let is_to_blame = |(place, _): &(usize, &Fault)| {
+            let faults = setup.faults.filter_map(|other, it| (other != *place).then_some(it));
+            matters(
+                length.saturating_sub(World::new(Setup { faults, ..setup }).outcome_at(end).idle),
+            )
+        };
+        let cost = |(holdup, what_if): (Holdup, WhatIf)| {
+            let saved = length.saturating_sub(what_if.outcome(setup, end)?.idle);
+            (matters(saved) && saved >= LEAST_COST).then_some((holdup, saved))
+        };
+        let costs: Vec<(Holdup, Duration)> =
+            HOLDUPS.into_iter().filter(has_acted).filter_map(cost).collect();
+        let total = costs.iter().fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
+
+        Some(Downtime {
+            length,
+            faults: setup
+                .faults
+                .iter()
+                .enumerate()
+                .filter(is_to_blame)
+                .map(|(_, it)| *it)
+                .collect(),
+            holder: turn.map(|turn| turn.client),
+            awaited: why.filter(|_| turn.is_some_and(|it| matters(it.span.to.since(span.from)))),
+            holdups: costs.into_iter().map(|(holdup, _)| holdup).collect(),
+            is_mostly_holdups: length > setup.profile().finite_lease() && total * 2 > length,
+        })
+    }
+}

@@ -1,0 +1,97 @@
+//! Runs that differ from a setup in one rule. They show what that rule has cost, or prevented.
+
+use super::judge::Judge;
+use super::outcome::{Outcome, RunEnd};
+use super::protocol::{LockOptions, Protocol};
+use super::service::Profile;
+use super::setup::{ClientSetup, Clients, Setup, Vigilance};
+use super::time::{Duration, Time};
+use super::workload::Workload;
+use super::world::World;
+
+/// How much more often an eager waiter asks.
+const EAGERNESS: u64 = 20;
+
+/// A change to the rules of a run. No real service offers all of them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WhatIf {
+    /// A client that stops releases its lock.
+    Release,
+    /// A session ends with its lease, and not later.
+    NoGrace,
+    /// Nothing holds the lock back after its holder has failed.
+    NoLockDelay,
+    /// The server drops a silent host at once.
+    NoKeepalive,
+    /// There is no minimum hold.
+    NoHold,
+    /// A waiter notices almost at once that the lock is free.
+    EagerWaiters,
+    /// A holder goes on until the service tells it that its lock is gone.
+    HoldOn,
+}
+
+impl WhatIf {
+    /// How the changed run stands at `until`. `None` if the change makes no difference to the rules.
+    pub fn outcome(self, setup: Setup, until: Time) -> Option<Outcome> {
+        let changed = self.setup(setup);
+        let profile = self.profile(setup.profile());
+        let world = World::with_rules(changed, profile, |options| self.options(options));
+        (world != World::new(setup)).then(|| world.outcome_at(until))
+    }
+
+    fn setup(self, mut setup: Setup) -> Setup {
+        match (self, &mut setup.workload) {
+            (WhatIf::Release, _) => setup.releases_at_shutdown = true,
+            (WhatIf::NoHold, Workload::Update { release, .. } | Workload::Cron { release, .. }) => {
+                release.hold = Duration::ZERO
+            }
+            (WhatIf::HoldOn, _) => {
+                setup.clients = Clients::new(setup.clients.count(), |id| ClientSetup {
+                    checks_lease: false,
+                    vigilance: Vigilance::Library,
+                    ..setup.clients[id]
+                });
+            }
+            _ => {}
+        }
+        setup
+    }
+
+    fn profile(self, mut profile: Profile) -> Profile {
+        match (self, &mut profile.protocol) {
+            (WhatIf::NoGrace, Protocol::Sessions(rules)) => rules.grace = Duration::ZERO,
+            (WhatIf::NoLockDelay, Protocol::Sessions(rules)) => rules.lock_delay = Duration::ZERO,
+            (WhatIf::NoKeepalive, Protocol::Connection(rules)) => rules.keepalive = Duration::ZERO,
+            (WhatIf::EagerWaiters, Protocol::Sessions(rules)) => rules.delay_retry = Duration::ZERO,
+            (WhatIf::EagerWaiters, Protocol::Keys(rules)) => {
+                rules.polling.retry = rules.polling.retry / EAGERNESS
+            }
+            (WhatIf::EagerWaiters, Protocol::Record(rules)) => rules.polls_per_interval = EAGERNESS,
+            (WhatIf::HoldOn, Protocol::Sessions(rules)) => rules.patience = None,
+            _ => {}
+        }
+        profile
+    }
+
+    fn options(self, options: LockOptions) -> LockOptions {
+        if self == WhatIf::HoldOn {
+            LockOptions { deadline: Some(Duration::FOREVER), ..options }
+        } else {
+            options
+        }
+    }
+}
+
+impl World {
+    /// Runs on until a time, or to the end if that comes sooner, and judges the run so far. Nothing
+    /// must have happened in it yet.
+    pub fn outcome_at(mut self, until: Time) -> Outcome {
+        let mut judge = Judge::default();
+        while self.next_at().is_some_and(|at| at <= until) && self.step(&mut judge) {}
+        let end = self.end();
+        // Whatever is so now stays so until the next event.
+        let at = if self.next_at().is_some() { until } else { end.at };
+        judge.conclude(RunEnd { at, ..end })
+    }
+}
