@@ -14,7 +14,7 @@ mod field;
 
 pub use field::{Field, Unit};
 
-use crate::link::{Key, LibraryId, Params, schema};
+use crate::link::{Key, LibraryId, Params, in_units, schema};
 use crate::sim::{Duration, RecordRules};
 
 /// A library that takes locks.
@@ -97,10 +97,10 @@ impl Library {
                 || params.interval.is_some() && lacks(&schema::INTERVAL));
         let holds = !params.hold.is_zero() && lacks(&schema::HOLD);
         let interval = || Duration::from_millis(params.interval_for(params.lease).as_millis());
-        let renewal = renews.then(|| format!("renew the lock every {} s", interval()));
+        let renewal = renews.then(|| format!("renew the lock every {}", in_units(interval())));
         renewal
             .into_iter()
-            .chain(holds.then(|| format!("keep the lock for at least {} s", params.hold)))
+            .chain(holds.then(|| format!("keep the lock for at least {}", in_units(params.hold))))
     }
 }
 

@@ -75,7 +75,7 @@ impl Liveness {
         }
         let is_wanted = match self.period {
             Some(period) => self.alive != 0 && !self.done.contains(period),
-            None => self.alive & self.waiting != 0,
+            None => self.alive & (self.waiting | self.holding) != 0,
         };
         let is_idle = is_wanted && self.working() == 0;
         self.longest = self.longest_idle(event.at);

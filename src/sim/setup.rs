@@ -6,7 +6,7 @@ use super::clock::Ppm;
 use super::fault::FaultList;
 use super::node::ClientId;
 use super::outcome::Guarantee;
-use super::protocol::{LockOptions, RecordRules, answer_timeout};
+use super::protocol::{LockOptions, Protocol, RecordRules, answer_timeout};
 use super::service::{Profile, Service};
 use super::storage::Check;
 use super::time::{Duration, Time};
@@ -190,23 +190,32 @@ impl Setup {
         }
     }
 
-    /// Whether a holder can outlast its lease without any fault. Whether that does harm may then
-    /// differ from one time to the next, since work, renewals and ticks drift against each other.
+    /// Whether a holder can lose its lock, or think so, without any fault and without jitter. That
+    /// may then differ from one time to the next, since work, renewals and ticks drift against each
+    /// other.
     pub(super) fn can_lapse(&self) -> bool {
-        let (profile, round_trip, renewal) =
-            (self.profile(), self.longest_trip() * 2, self.longest_renewal());
-        let longest_silence = |client: &ClientSetup| {
+        let (profile, round_trip) = (self.profile(), self.latency * 2);
+        let renewal = Setup { jitter: Duration::ZERO, ..*self }.longest_renewal();
+        let can_lapse = |client: &ClientSetup| {
             let turn = client.work + self.workload.hold() + round_trip * 3;
-            match client.renewing {
+            let silence = match client.renewing {
                 Renewing::Always if self.workload.kind().keeps_lock() => renewal,
                 Renewing::Always => renewal.min(turn),
                 Renewing::UntilWrite | Renewing::Never => turn,
+            };
+            let looks = client.checks_lease || client.vigilance == Vigilance::Clock;
+            match profile.protocol {
+                // Only the server's count matters, and it does not wait for its answer to arrive.
+                Protocol::Sessions(rules) if !looks => {
+                    silence > profile.granted_lease + rules.grace + round_trip
+                }
+                Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
+                    silence + profile.drift_allowance() > profile.granted_lease
+                }
+                Protocol::Connection(_) => false,
             }
         };
-        let lease = profile.granted_lease.finite();
-        lease.is_some_and(|lease| {
-            self.clients.iter().any(|it| longest_silence(it) + profile.drift_allowance() > lease)
-        })
+        self.clients.iter().any(can_lapse)
     }
 
     /// Whether the seed makes a difference.

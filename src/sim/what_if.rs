@@ -1,7 +1,7 @@
 //! Runs that differ from a setup in one rule. They show what that rule has cost, or prevented.
 
 use super::judge::Judge;
-use super::outcome::{Outcome, RunEnd};
+use super::outcome::{Ending, Outcome, RunEnd};
 use super::protocol::{LockOptions, Protocol};
 use super::service::Profile;
 use super::setup::{ClientSetup, Clients, Setup, Vigilance};
@@ -32,12 +32,12 @@ pub enum WhatIf {
 }
 
 impl WhatIf {
-    /// How the changed run stands at `until`. `None` if the change makes no difference to the rules.
-    pub fn outcome(self, setup: Setup, until: Time) -> Option<Outcome> {
-        let changed = self.setup(setup);
+    /// The changed world before anything has happened. `None` if the change makes no difference to
+    /// its rules.
+    pub fn world(self, setup: Setup) -> Option<World> {
         let profile = self.profile(setup.profile());
-        let world = World::with_rules(changed, profile, |options| self.options(options));
-        (world != World::new(setup)).then(|| world.outcome_at(until))
+        let world = World::with_rules(self.setup(setup), profile, |options| self.options(options));
+        (world != World::new(setup)).then_some(world)
     }
 
     fn setup(self, mut setup: Setup) -> Setup {
@@ -93,5 +93,25 @@ impl World {
         // Whatever is so now stays so until the next event.
         let at = if self.next_at().is_some() { until } else { end.at };
         judge.conclude(RunEnd { at, ..end })
+    }
+
+    /// For how long nobody works between two times, though a live client wants to. Nothing must have
+    /// happened in the world yet.
+    pub fn idle_between(mut self, from: Time, to: Time) -> Duration {
+        let (mut judge, mut idle) = (Judge::default(), Duration::ZERO);
+        loop {
+            // A run that is over would only repeat itself, unless nobody ever works again.
+            let is_stuck = || self.end().ending == Ending::Deadlock;
+            let Some(next) = self.next_at().or_else(|| is_stuck().then_some(to)) else {
+                return idle;
+            };
+            let next = next.min(to);
+            if judge.idle_since().is_some() {
+                idle += next.since(self.now().max(from));
+            }
+            if next == to || !self.step(&mut judge) {
+                return idle;
+            }
+        }
     }
 }

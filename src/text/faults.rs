@@ -33,7 +33,7 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
         FaultKind::Refuse => {
             ("an outage in which requests are refused", Some("A refusal of requests ends"))
         }
-        FaultKind::Forget => ("a restart of all lock servers", Some("A restart ends")),
+        FaultKind::Forget => ("a restart of all lock servers", Some("All servers are down")),
         FaultKind::Leak => ("a release that fails for good", None),
         FaultKind::Hang => ("work that hangs", Some("A hang ends")),
         FaultKind::Stop => ("a shutdown of a client", None),

@@ -9,7 +9,8 @@ use crate::sim::{Duration, OutageForm, Policy, WorkloadKind};
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
-    run takes the lock once: with more clients in a queue, you may need a longer lease. Leases are \
+    run takes the lock once: with more clients in a queue, you may need a longer lease. After \
+    a crash, the next client is not busy with a job of its own. Leases are \
     tried in whole seconds. A longer lease can outlast a longer outage, at the price of a \
     longer wait after a crash. Add a safety margin of your own.";
 
@@ -142,29 +143,7 @@ impl Report {
             _ if self.own.survives(self.freeze) => format!("{freeze} never costs you the lock."),
             _ => format!("{freeze} can cost you the lock."),
         };
-        let data = match self.own.loss {
-            _ if lock.profile().is_pooled() => {
-                "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
-            }
-            Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
-            _ if sends && self.is_harm_left() => {
-                "No lease prevents that: a late client finds the lock free. An idempotency key rules it out."
-            }
-            _ if sends => {
-                "A longer delay can always cause a second e-mail. Only an idempotency key rules that out."
-            }
-            Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
-                "A longer lease only moves the limit. The right check at the storage prevents the loss."
-            }
-            Loss::ByFault(_) => {
-                "One fault can lose data. The right check at the storage prevents that."
-            }
-            Loss::RuledOut if lock.storage == Policy::Transaction => {
-                "Your storage’s check rules out lost data. This assumes synchronous replication: a replica that lags can lose commits."
-            }
-            Loss::RuledOut => "Your storage’s check rules out lost data.",
-            Loss::NotFound => "Your storage does not rule out lost data.",
-        };
+        let data = self.about_data();
         let lease = match (&self.fitting, self.with_renewal) {
             (Some(_), _) if self.advice.is_some_and(|it| it.deadline.is_some()) => {
                 " The lease that fits has a reserve beyond its deadline, so that the holder gives up in time.".into()
@@ -201,6 +180,37 @@ impl Report {
         let note = service_words(lock.service).limits.filter(|_| !lock.profile().is_pooled());
         let note = note.map(|note| format!(" {note}")).unwrap_or_default();
         (title, format!("{data}{lease}{warning}{note}"))
+    }
+
+    /// Whether data can be lost or an e-mail sent twice, and what prevents that.
+    fn about_data(&self) -> &'static str {
+        let (lock, sends) = (self.lease.witness, self.is_scheduled());
+        match self.own.loss {
+            _ if lock.profile().is_pooled() && sends => {
+                "Clients share the connection that has the lock. Give the lock a connection of its own. Only an idempotency key rules out a second e-mail."
+            }
+            _ if lock.profile().is_pooled() => {
+                "Clients share the connection that has the lock. Give the lock a connection of its own, or use pg_advisory_xact_lock and write in that transaction."
+            }
+            Loss::RuledOut if sends => "Your idempotency key rules out a second e-mail.",
+            _ if sends && self.is_harm_left() => {
+                "No lease prevents that: a late client finds the lock free. An idempotency key rules it out."
+            }
+            _ if sends => {
+                "A longer delay can always cause a second e-mail. Only an idempotency key rules that out."
+            }
+            Loss::WithoutFault(_) | Loss::ByOwnFreeze(_) => {
+                "A longer lease only moves the limit. The right check at the storage prevents the loss."
+            }
+            Loss::ByFault(_) => {
+                "One fault can lose data. The right check at the storage prevents that."
+            }
+            Loss::RuledOut if lock.storage == Policy::Transaction => {
+                "Your storage’s check rules out lost data. This assumes synchronous replication: a replica that lags can lose commits."
+            }
+            Loss::RuledOut => "Your storage’s check rules out lost data.",
+            Loss::NotFound => "Your storage does not rule out lost data.",
+        }
     }
 
     /// The answers for one lease.

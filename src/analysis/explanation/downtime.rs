@@ -8,11 +8,15 @@ use crate::sim::{ClientId, Duration, Ended, Fault, Setup, WhatIf, World};
 pub struct Downtime {
     /// How long it lasted.
     pub length: Duration,
-    /// The faults without each of which it would have been shorter.
+    /// The faults without each of which it would have been much shorter, or not have begun then.
     pub faults: Vec<Fault>,
     /// The client that had the lock meanwhile.
     pub holder: Option<ClientId>,
-    /// What ended that client's lock, if the next one had to wait for that.
+    /// The last client that had begun to work before it.
+    pub predecessor: Option<ClientId>,
+    /// The client that has taken over at its end. `None`: the predecessor has only gone on.
+    pub successor: Option<ClientId>,
+    /// What ended the holder's lock, if the next one had to wait for that.
     pub awaited: Option<Ended>,
     /// The rules without each of which it would have been shorter, in the order in which they act.
     pub holdups: Vec<Holdup>,
@@ -51,10 +55,12 @@ const HOLDUPS: [(Holdup, WhatIf); 6] = [
 const LEAST_COST: Duration = Duration::from_millis(500);
 
 impl Downtime {
-    /// `None` if somebody always worked, or if the end of that time is not in the run.
+    /// `None` if somebody always worked, or if the end of that time is not in the run. Everything is
+    /// about that one time, however many others a run has.
     pub(super) fn of(run: &Run) -> Option<Downtime> {
         let span = run.longest_idle().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
-        let (setup, length, end) = (*run.setup(), span.length(), run.trace.end);
+        let (setup, length) = (*run.setup(), span.length());
+        let saving = |world: World| length.saturating_sub(world.idle_between(span.from, span.to));
         let turn =
             run.turns.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
         let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.why);
@@ -67,20 +73,26 @@ impl Downtime {
             }
             Holdup::Hold | Holdup::Polling => true,
         };
-        let matters = |saved: Duration| saved * 20 > length;
+        let matters = |saved: Duration| saved * 20 > length && saved >= LEAST_COST;
         let is_to_blame = |(place, _): &(usize, &Fault)| {
             let faults = setup.faults.filter_map(|other, it| (other != *place).then_some(it));
-            matters(
-                length.saturating_sub(World::new(Setup { faults, ..setup }).outcome_at(end).idle),
-            )
+            let world = World::new(Setup { faults, ..setup });
+            let onset = span.from + length.min(LEAST_COST);
+            let has_begun_it = world.clone().idle_between(span.from, onset).is_zero();
+            // Any fault can change what a waiter draws, so a small saving proves nothing.
+            has_begun_it || saving(world) * 4 > length
         };
         let cost = |(holdup, what_if): (Holdup, WhatIf)| {
-            let saved = length.saturating_sub(what_if.outcome(setup, end)?.idle);
-            (matters(saved) && saved >= LEAST_COST).then_some((holdup, saved))
+            let saved = saving(what_if.world(setup)?);
+            matters(saved).then_some((holdup, saved))
         };
         let costs: Vec<(Holdup, Duration)> =
             HOLDUPS.into_iter().filter(has_acted).filter_map(cost).collect();
-        let total = costs.iter().fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
+        // What the polls cost is a matter of luck, so they never head a verdict.
+        let total = costs
+            .iter()
+            .filter(|(it, _)| *it != Holdup::Polling)
+            .fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
 
         Some(Downtime {
             length,
@@ -92,6 +104,15 @@ impl Downtime {
                 .map(|(_, it)| *it)
                 .collect(),
             holder: turn.map(|turn| turn.client),
+            predecessor: run
+                .tries()
+                .filter(|it| it.got.is_some_and(|got| got <= span.from))
+                .max_by_key(|it| it.got)
+                .map(|it| it.id),
+            successor: run
+                .tries()
+                .find(|it| it.got.is_some_and(|got| span.from < got && got <= span.to))
+                .map(|it| it.id),
             awaited: why.filter(|_| turn.is_some_and(|it| matters(it.span.to.since(span.from)))),
             holdups: costs.into_iter().map(|(holdup, _)| holdup).collect(),
             is_mostly_holdups: length > setup.profile().finite_lease() && total * 2 > length,

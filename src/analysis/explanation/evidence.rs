@@ -38,6 +38,8 @@ pub enum Evidence {
         /// The turn that stood in their way, if it ever ended.
         blocker: Option<Turn>,
 
+        /// Whether it needs no fault, so that it goes on for ever.
+        recurs: bool,
         /// Whether the job of that turn was done.
         is_blocker_done: bool,
         /// Whether a connection of the pool keeps the lock in the end.
@@ -128,7 +130,10 @@ pub enum Stranded {
 }
 
 impl Evidence {
-    pub(super) fn of(run: &Run, Finding { harm, victims, causes, .. }: &Finding) -> Evidence {
+    pub(super) fn of(
+        run: &Run,
+        Finding { harm, victims, causes, conditions }: &Finding,
+    ) -> Evidence {
         match harm {
             Property::LostUpdate => {
                 let (gone, restored) = gone_and_restored(run, victims);
@@ -156,6 +161,7 @@ impl Evidence {
                 Evidence::Missed {
                     stays_in_pool: stranded(run) == Some(Stranded::InPool),
                     row: run.longest_miss().len(),
+                    recurs: !causes.iter().chain(conditions).any(Cause::is_fault),
                     is_blocker_done: blocker.is_some_and(is_done),
                     blocker,
                 }
@@ -235,7 +241,7 @@ fn price(run: &Run) -> Price {
         Price::InVain
     } else if is_late && !run.trace.outcome.is_guarded {
         Price::TooLate
-    } else if WhatIf::HoldOn.outcome(setup, until).is_some_and(|it| it.is_unsafe()) {
+    } else if WhatIf::HoldOn.world(setup).is_some_and(|it| it.outcome_at(until).is_unsafe()) {
         Price::Safety
     } else {
         Price::Needless

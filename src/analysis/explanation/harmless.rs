@@ -12,6 +12,8 @@ pub enum Harmless {
     JobsDone {
         /// The first client whose e-mail was dropped.
         dropped: Option<ClientId>,
+        /// The first client that had lost the lock when it sent its e-mail.
+        unlocked: Option<ClientId>,
         /// The first client that did not get the lock.
         skipped: Option<ClientId>,
     },
@@ -141,7 +143,7 @@ pub enum Term {
     Ended {
         /// What ended the first leader's work. `None`: it only lost the lock.
         fate: Option<Fate>,
-        /// The last leader.
+        /// The next leader.
         successor: ClientId,
     },
     /// It stood still for a while.
@@ -162,6 +164,10 @@ impl Harmless {
         if run.workload().is_scheduled() {
             Harmless::JobsDone {
                 dropped: run.refused.first().map(|it| it.write.client),
+                unlocked: run
+                    .tries()
+                    .find(|it| it.lost.is_some() && it.sent > it.lost)
+                    .map(|it| it.id),
                 skipped: run.tries().find(|it| it.skipped.is_some()).map(|it| it.id),
             }
         } else if run.workload().keeps_lock() {
@@ -267,11 +273,11 @@ fn calm(run: &Run) -> Calm {
 fn leadership(run: &Run) -> Leadership {
     let terms = || run.tries().filter(|it| it.got.is_some());
     let first = terms().min_by_key(|it| it.got).unwrap_or(&run.clients[0]);
-    let last = terms().max_by_key(|it| it.got).unwrap_or(first);
+    let next = terms().filter(|it| *it != first).min_by_key(|it| it.got);
     let is_outage =
         |it: &&ServiceFault| it.kind == ServiceFaultKind::Outage && Some(it.span.from) > first.got;
     let term = match run.service_faults.iter().find(is_outage) {
-        _ if first != last => Term::Ended { fate: fate(first), successor: last.id },
+        _ if let Some(next) = next => Term::Ended { fate: fate(first), successor: next.id },
         _ if !run.idle.is_empty() => Term::Paused,
         Some(outage) => {
             Term::Outage { length: outage.span.length(), has_lapsed: first.lease_over.is_some() }

@@ -65,6 +65,9 @@ pub fn explain(run: &Run) -> Explanation {
     let main = match worst {
         Some(finding) => {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
+            // A fault at a fixed time needs work that lasts until then. That is no reason to miss a job.
+            conditions
+                .retain(|it| !finding.harm.is_liveness() || *it != Cause::Setting(&schema::WORK));
             conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
             let conditions =
                 (!conditions.is_empty()).then(|| Blame::of(run, finding.harm, &conditions));
@@ -77,14 +80,17 @@ pub fn explain(run: &Run) -> Explanation {
     // A leader is there to work all the time. Others wait anyway, and a job only counts if it is missed.
     let counts = match run.workload().is_scheduled() {
         true => run.trace.outcome.missed > 0,
-        false => run.workload().keeps_lock() || *class == OutcomeClass::Safe,
+        false => {
+            run.workload().keeps_lock() && !run.trace.outcome.is_stuck()
+                || *class == OutcomeClass::Safe
+        }
     };
     Explanation { downtime: counts.then(|| Downtime::of(run)).flatten(), diagnosis, main, others }
 }
 
 fn case(run: &Run, finding: &Finding) -> Case {
     let blame = Blame::of(run, finding.harm, &finding.causes);
-    let outlasts_lease = finding.harm != Property::Stuck
+    let outlasts_lease = ![Property::Stuck, Property::MissedJob].contains(&finding.harm)
         && blame.masked.is_empty()
         && finding.causes.iter().all(takes_time)
         && run.tries().any(|client| client.lease_over.is_some());

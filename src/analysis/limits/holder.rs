@@ -78,6 +78,12 @@ impl Holder {
             // One that checks before each of them sees every lapse of its lease.
             run.abort_on_lease_loss |= run.setup().clients[A].checks_lease;
         }
+        // The renewals during a minimum hold are those of longer work.
+        if run.renewal() == Renewal::On && !profile.keeps_hold() && !run.hold.is_zero() {
+            let longer = |work: Duration| (work + run.hold).min(*ranges::WORK.end());
+            let pause = if run.is_pause_work() { longer(run.pause) } else { run.pause };
+            run = Params { work: longer(run.work), pause, hold: Duration::ZERO, ..run };
+        }
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.
         if profile.is_random && has_queue {

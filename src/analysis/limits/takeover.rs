@@ -27,12 +27,10 @@ pub fn longest(lock: Params) -> Limit {
     // A waiter that is not sure of its own session asks again before it takes the lock.
     let may_ask_again =
         matches!(profile.protocol, Protocol::Sessions(rules) if rules.token_comes_with_grant);
-    if may_ask_again
+    let asks_again = may_ask_again
         && !lock.workload.is_scheduled()
-        && lock.setup().longest_renewal() >= profile.granted_lease
-    {
-        return Limit { length: Err(NoLimit::Unknown), witness: run };
-    }
+        && lock.setup().longest_renewal() >= profile.granted_lease;
+    let excess = excess + if asks_again { lock.latency * 2 } else { Duration::ZERO };
     let waits_at_random = !lock.workload.is_scheduled() && lock.profile().expires() && !run.unlucky;
     if lock.profile().is_pooled() {
         // The pool keeps the lock. Only chance lets the next client in.

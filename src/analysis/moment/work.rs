@@ -1,7 +1,7 @@
 //! What a client does with the lock.
 
 use super::history::History;
-use crate::analysis::run::Run;
+use crate::analysis::run::{Run, Turn};
 use crate::sim::{ClientId, Event, EventKind, GaveUp, Period, Refusal, Skip, Time, Token};
 
 /// A client gets on with its work, or gives it up.
@@ -43,6 +43,8 @@ pub enum WorkMoment {
         period: Period,
         /// What kept it from the job.
         why: Skip,
+        /// Whether it had the lock, and heard of that only after the lease.
+        was_too_late: bool,
     },
 }
 
@@ -81,7 +83,16 @@ impl WorkMoment {
                 has_lock: history.judge.holds(me),
             },
             EventKind::StartedOver => WorkMoment::StartedOver,
-            EventKind::Skipped { period, why } => WorkMoment::Skipped { period, why },
+            EventKind::Skipped { period, why } => {
+                let asked = run.client_at(me, at).from;
+                let is_own =
+                    |it: &Turn| it.client == me && asked <= it.span.from && it.span.from < at;
+                WorkMoment::Skipped {
+                    period,
+                    why,
+                    was_too_late: why == Skip::Refused && run.turns.iter().any(is_own),
+                }
+            }
             _ => return None,
         })
     }

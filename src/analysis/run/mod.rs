@@ -76,6 +76,7 @@ impl Run {
             clients.push(first);
             later.extend(others);
         }
+        let work_overlaps = work_overlaps(&trace);
         let mut run = Run {
             end: events::end(&trace, params.scenario),
             params,
@@ -86,12 +87,12 @@ impl Run {
             held_back: Vec::new(),
             service_faults: events::service_faults(&trace),
             reads: Vec::new(),
-            jobs: progress::jobs(&trace),
+            jobs: progress::jobs(&trace, &work_overlaps),
             idle: progress::idle(&trace),
             saved: Vec::new(),
             refused: Vec::new(),
             lease_overlap: None,
-            work_overlaps: work_overlaps(&trace),
+            work_overlaps,
             trace,
         };
         let proofs = run.trace.proofs();

@@ -3,7 +3,9 @@
 use super::parts::{Interval, Overlap};
 use super::{NEVER, Run, union};
 use crate::analysis::folds::Folds;
-use crate::sim::{Ending, EventKind, Judge, Observer as _, Period, Time, Trace};
+use crate::sim::{
+    Ending, Event, EventKind, Judge, Observer as _, OutcomeClass, Period, Time, Trace,
+};
 
 /// How many periods a picture makes room for, besides the last ones that differ.
 const FIRST_PERIODS: usize = 3;
@@ -24,7 +26,7 @@ pub struct ScheduledJob {
 }
 
 /// The periods of a run, in order.
-pub fn jobs(trace: &Trace) -> Vec<ScheduledJob> {
+pub fn jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> {
     let (folds, mut jobs) = (Folds::of(trace), Vec::new());
     for (index, event) in trace.events.iter().enumerate() {
         if let EventKind::PeriodBegan { period } = event.kind {
@@ -54,6 +56,22 @@ pub fn jobs(trace: &Trace) -> Vec<ScheduledJob> {
         .take(featured.saturating_sub(2))
         .skip(FIRST_PERIODS);
     middle.for_each(|job| job.is_featured = false);
+    if let Some(overlap) =
+        longest(overlaps).filter(|_| trace.outcome.class() == OutcomeClass::Concurrent)
+    {
+        // Two long jobs make the story: from the start of the first to the e-mail of the second.
+        let is_later_mail = |it: &&Event| {
+            it.at > overlap.span.to && matches!(it.kind, EventKind::WriteAccepted { .. })
+        };
+        let mail = trace.events.iter().find(is_later_mail).map(|it| it.at);
+        let moments =
+            [Some(trace.setup.first_start()), Some(overlap.span.from), Some(overlap.span.to), mail];
+        let every = trace.setup.workload.period().unwrap_or_default();
+        for job in &mut jobs {
+            job.is_featured =
+                moments.iter().flatten().any(|at| (job.due..job.due + every).contains(at));
+        }
+    }
     if let Some(last) = jobs.last_mut() {
         last.is_featured = true;
     }
@@ -101,11 +119,15 @@ pub fn work_overlaps(trace: &Trace) -> Vec<Overlap> {
     overlaps
 }
 
+fn longest(overlaps: &[Overlap]) -> Option<&Overlap> {
+    let longest = overlaps.iter().map(|it| it.span.length()).max()?;
+    overlaps.iter().find(|it| it.span.length() * 10 >= longest * 9)
+}
+
 impl Run {
     /// The longest time in which several clients were at work; of nearly equal ones, the first.
     pub fn longest_work_overlap(&self) -> Option<&Overlap> {
-        let longest = self.work_overlaps.iter().map(|it| it.span.length()).max()?;
-        self.work_overlaps.iter().find(|it| it.span.length() * 10 >= longest * 9)
+        longest(&self.work_overlaps)
     }
 
     /// The longest time without work.

@@ -42,7 +42,6 @@ fn Short(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params) + "."}
-            {move || implied(&page.query.get().params.settled())}
         </p>
     }
 }

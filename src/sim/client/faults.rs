@@ -198,6 +198,7 @@ impl Client {
             context.faults.note(context.now);
             context.faults.extend_horizon(context.now);
             (self.phase, self.hold) = (Phase::Leaking, None);
+            self.protocol.abandon(context);
         } else if self.condition.is_stopping {
             self.exit(context);
         } else {

@@ -281,6 +281,7 @@ impl FaultKind {
             },
             FaultKind::Forget => FaultRules {
                 targets: &[Service],
+                trials: &[Trial::Downtimes],
                 is_tried: |setup, _| !setup.profile().stores_locks(),
                 milder: Some(FaultKind::Refuse),
                 ..lasting("forget:service:7:14")

@@ -130,6 +130,14 @@ impl LockClient {
         }
     }
 
+    /// The program has forgotten its lock. A connection goes back to a pool, which checks it now and
+    /// then. A lease has its renewals for that.
+    pub fn abandon(&mut self, context: &mut Context) {
+        if let LockClient::Connection(lock) = self {
+            lock.keep_checking(context);
+        }
+    }
+
     /// Sends no more renewals.
     pub fn stop_renewing(&mut self) {
         match self {

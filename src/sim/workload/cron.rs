@@ -74,6 +74,7 @@ impl Schedule {
     pub fn advance(&mut self, period: Period, now: Time, run: &impl Situation) {
         if run.has_pending_fault() {
             (self.calm_since, self.repeat) = (None, None);
+            self.backlogs.clear();
         } else if self.calm_since <= run.last_fault() {
             (self.calm_since, self.repeat) = (Some(now), None);
             self.backlogs = vec![self.backlog(period, run)];

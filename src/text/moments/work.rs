@@ -73,8 +73,9 @@ impl Narrator<'_> {
                 }
             },
             WorkMoment::StartedOver => format!("{me} begins again."),
-            WorkMoment::Skipped { period, why } => {
+            WorkMoment::Skipped { period, why, was_too_late } => {
                 let why = match why {
+                    Skip::Refused if was_too_late => "it hears of its lock too late to rely on it",
                     Skip::Refused => "it does not get the lock",
                     Skip::Unanswered => "it cannot reach the lock service",
                     Skip::Busy => "it is still busy",
@@ -124,8 +125,9 @@ impl Narrator<'_> {
                 GaveUp::Unanswered => format!("{me} gets no answer from the storage, and stops."),
             },
             WorkMoment::StartedOver => self.log_work(me, moment),
-            WorkMoment::Skipped { period, why } => {
+            WorkMoment::Skipped { period, why, was_too_late } => {
                 let why = match why {
+                    Skip::Refused if was_too_late => "hears of its lock too late",
                     Skip::Refused => "does not get the lock",
                     Skip::Unanswered => "cannot reach the lock service",
                     Skip::Busy => "is still busy",

@@ -19,7 +19,5 @@ pub static WORDS: ServiceWords = ServiceWords {
     }),
     promotion: None,
     in_doubt: None,
-    limits: Some(
-        "These limits rely on Consul’s waiting twice the lease. It promises only one. The outage here is silent: after errors, a real holder gives up within seconds.",
-    ),
+    limits: Some("These limits rely on Consul’s waiting twice the lease. It promises only one."),
 };

@@ -17,6 +17,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     promotion: Some("Advisory locks are not replicated."),
     in_doubt: None,
     limits: Some(
-        "The longest wait is for a host that vanishes: only TCP keepalive notices that. An idle process that dies frees the lock at once. Idle timeouts are left out. The outage here keeps all connections: a restart ends the lock.",
+        "The longest wait is for a host that vanishes: only TCP keepalive notices that. An idle process that dies frees the lock at once. Idle timeouts are left out.",
     ),
 };

@@ -18,12 +18,15 @@ pub fn faults<'a>(faults: impl IntoIterator<Item = &'a Fault>, setup: &Setup) ->
     Some(sentence_case(list(&clauses), begins_with_service(faults.first()?)))
 }
 
-/// The lasting faults and the rules that made it so long, apart from causes that are `told` already.
+/// The faults and the rules that made it so long, apart from causes that are `told` already.
 pub fn reasons(downtime: &Downtime, params: &Params, told: &[Cause]) -> String {
-    let setup = params.setup();
-    let is_news = |it: &&Fault| !it.length().is_zero() && !told.contains(&Cause::Fault(**it));
-    let faults = faults(downtime.faults.iter().filter(is_news), &setup).map(|it| format!(" {it}."));
+    let faults = untold_faults(downtime, params, told).map(|it| format!(" {it}."));
     faults.unwrap_or_default() + &rules(downtime, params, told)
+}
+
+/// Only the faults, as the beginning of a sentence.
+pub fn untold_faults(downtime: &Downtime, params: &Params, told: &[Cause]) -> Option<String> {
+    faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), &params.setup())
 }
 
 /// The same without the faults.
@@ -49,7 +52,10 @@ pub fn rules(downtime: &Downtime, params: &Params, told: &[Cause]) -> String {
             )
         }
         Holdup::LockDelay => {
-            format!(" The lock-delay added {}.", seconds(setup.profile().lock_delay()))
+            format!(
+                " The lock-delay held the lock back for {}.",
+                seconds(setup.profile().lock_delay())
+            )
         }
         Holdup::Polling => polling(&setup),
     };

@@ -6,7 +6,7 @@ use crate::analysis::Run;
 use crate::analysis::explanation::{Calm, Downtime, Fate, Harmless, Leadership, Sequel, Term};
 use crate::analysis::run::Refused;
 use crate::link::Params;
-use crate::sim::{ClientId, Duration, GaveUp, Refusal, ServiceKind, Setup};
+use crate::sim::{ClientId, Duration, Ended, GaveUp, Refusal, ServiceKind, Setup};
 use crate::text::names::{clients, policy_name, service_name};
 use crate::text::phrases::{about, number, seconds};
 
@@ -14,7 +14,9 @@ const NOTHING_LOST: &str = "Nothing is lost.";
 
 pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Finale {
     let reason = match harmless {
-        Harmless::JobsDone { dropped, skipped } => return jobs_done(dropped, skipped),
+        Harmless::JobsDone { dropped, unlocked, skipped } => {
+            return jobs_done(dropped, unlocked, skipped);
+        }
         Harmless::Led(leadership) => return led(leadership, &run.params, downtime),
         Harmless::Refused { refusal, reader, sequel, has_saved_later } => {
             let title = match refusal.late || sequel != Sequel::None {
@@ -52,10 +54,12 @@ pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Fin
         Harmless::Unsaved(client, it) => format!("{client} {}, and saved nothing.", fate(it)),
         Harmless::WentWell { are_all_saved, calm } => went_well(run.setup(), are_all_saved, calm),
     };
-    // A wait for a client that is frozen, or for its lease, is no news.
-    let wait = downtime.filter(|it| !it.holdups.is_empty()).map(|it| {
-        format!(" Nobody worked for {}.{}", about(it.length), reasons(it, &run.params, &[]))
-    });
+    // A wait for a client that is only frozen is no news.
+    let wait = downtime
+        .filter(|it| !it.holdups.is_empty() || it.awaited.is_some_and(|why| why != Ended::Released))
+        .map(|it| {
+            format!(" Nobody worked for {}.{}", about(it.length), reasons(it, &run.params, &[]))
+        });
     Finale::new(NOTHING_LOST, reason + &wait.unwrap_or_default())
 }
 
@@ -174,10 +178,17 @@ fn went_well(setup: &Setup, are_all_saved: bool, calm: Calm) -> String {
     saved + &why
 }
 
-fn jobs_done(dropped: Option<ClientId>, skipped: Option<ClientId>) -> Finale {
+fn jobs_done(
+    dropped: Option<ClientId>,
+    unlocked: Option<ClientId>,
+    skipped: Option<ClientId>,
+) -> Finale {
     let reason = match (dropped, skipped) {
         (Some(client), _) => {
             format!("{client} did the job too, but the receiver dropped its e-mail.")
+        }
+        (None, _) if let Some(client) = unlocked => {
+            format!("{client} lost the lock during its job, and sent the e-mail without it.")
         }
         (None, Some(client)) => format!("{client} did not get the lock, and skipped the job."),
         (None, None) => "In each period, only one e-mail went through.".into(),
@@ -190,36 +201,66 @@ fn led(
     params: &Params,
     downtime: Option<&Downtime>,
 ) -> Finale {
-    let title = match (term, downtime.map(|it| about(it.length))) {
-        (Term::Ended { .. }, Some(idle)) => format!("No leader for {idle}."),
-        (Term::Ended { successor, .. }, None) => format!("{successor} leads now."),
-        (_, Some(idle)) => format!("No work for {idle}."),
-        (_, None) => format!("{first} stays the leader."),
+    let (title, what) = match downtime {
+        Some(downtime) => gap(downtime, params),
+        None => without_gap(first, term, params.service),
     };
-    let cause = downtime.and_then(|it| faults(&it.faults, &params.setup()));
-    let what = match (term, cause) {
-        (Term::Ended { successor, .. }, Some(cause))
-            if downtime.is_some_and(|it| it.faults.len() > 1) =>
+    let why = downtime.map(|it| rules(it, params, &[])).unwrap_or_default();
+    let change = match term {
+        Term::Ended { fate: end, successor }
+            if downtime.is_some_and(|it| it.successor.is_none()) =>
         {
-            format!("{cause}. Then {successor} took over.")
+            format!(
+                " At another time, {first} {}, and {successor} took over.",
+                end.map_or("lost the lock", fate)
+            )
         }
-        (Term::Ended { successor, .. }, Some(cause)) => {
-            format!("{cause}, and {successor} took over.")
+        Term::Ended { .. } | Term::Paused | Term::Outage { .. } | Term::Undisturbed => {
+            String::new()
         }
-        (Term::Ended { fate: end, successor }, None) => {
-            format!("{first} {}, and {successor} took over.", end.map_or("lost the lock", fate))
+    };
+    let refused = refused.map(|client| format!(" The storage refused {client}’s write."));
+    Finale::new(title, format!("{what}{why}{change}{} {NOTHING_LOST}", refused.unwrap_or_default()))
+}
+
+/// Title and first sentence for the longest time without work.
+fn gap(downtime: &Downtime, params: &Params) -> (String, String) {
+    let length = about(downtime.length);
+    let (title, end) = match (downtime.successor, downtime.predecessor) {
+        (Some(next), holder) if holder == Some(next) => {
+            (format!("No leader for {length}."), format!("{next} got the lock again"))
         }
-        (Term::Paused, Some(cause)) => format!("{cause}. Then {first} went on."),
-        (Term::Paused, None) => format!("{first} stood still, and then went on."),
-        (Term::Outage { length, has_lapsed }, _) => format!(
+        (Some(next), _) => (format!("No leader for {length}."), format!("{next} took over")),
+        (None, holder) => (
+            format!("No work for {length}."),
+            format!("{} went on", holder.map_or("the leader".into(), |it| it.to_string())),
+        ),
+    };
+    let what = match faults(&downtime.faults, &params.setup()) {
+        Some(cause) if downtime.faults.len() == 1 && downtime.successor.is_some() => {
+            format!("{cause}, and {end}.")
+        }
+        Some(cause) => format!("{cause}. Then {end}."),
+        None => format!("Then {end}."),
+    };
+    (title, what)
+}
+
+/// The same where somebody has worked all the time.
+fn without_gap(first: ClientId, term: Term, service: ServiceKind) -> (String, String) {
+    let what = match term {
+        Term::Ended { fate: end, successor } => {
+            let end = end.map_or("lost the lock", fate);
+            return (format!("{successor} took over."), format!("Before that, {first} {end}."));
+        }
+        Term::Paused => format!("{first} stood still for a while."),
+        Term::Outage { length, has_lapsed } => format!(
             "{} was down for {}, and {first} went on{}.",
-            service_name(params.service),
+            service_name(service),
             seconds(length),
             if has_lapsed { ", even after its own lease was over" } else { "" }
         ),
-        (Term::Undisturbed, _) => "Nothing stopped its work, and nobody else began to lead.".into(),
+        Term::Undisturbed => "Nothing stopped its work, and nobody else began to lead.".into(),
     };
-    let why = downtime.map(|it| rules(it, params, &[])).unwrap_or_default();
-    let refused = refused.map(|client| format!(" The storage refused {client}’s write."));
-    Finale::new(title, format!("{what}{why}{} {NOTHING_LOST}", refused.unwrap_or_default()))
+    (format!("{first} stays the leader."), what)
 }

@@ -101,8 +101,8 @@ pub fn reason(run: &Run, case: &Case) -> String {
         Evidence::Duplicate { free_lock, .. } => {
             free_lock.map(|it| duplicate(it, run.setup())).unwrap_or_default()
         }
-        Evidence::Missed { blocker, row, is_blocker_done, .. } => {
-            missed(run, blocker.filter(|_| !is_blocker_done), row)
+        Evidence::Missed { blocker, row, is_blocker_done, recurs, .. } => {
+            missed(run, blocker.filter(|_| !is_blocker_done), row, recurs)
         }
         Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
             Some(client) => format!(" {client} lost its place in the queue."),
@@ -197,7 +197,7 @@ fn duplicate(
     format!(" {how}, and {second} found it free.{tokens}")
 }
 
-fn missed(run: &Run, blocker: Option<Turn>, row: usize) -> String {
+fn missed(run: &Run, blocker: Option<Turn>, row: usize, recurs: bool) -> String {
     let blocker = blocker
         .map(|turn| format!(" {}’s lock stayed for {}.", turn.client, about(turn.span.length())));
 
@@ -205,7 +205,10 @@ fn missed(run: &Run, blocker: Option<Turn>, row: usize) -> String {
         1 => "One job was".into(),
         many => format!("{} jobs in a row were", capital(&number(many))),
     };
-    // How often that recurs depends on the length of the run.
-    let again = if run.trace.outcome.missed as usize > row { ", and others too" } else { "" };
+    let again = match run.trace.outcome.missed as usize > row {
+        _ if recurs => ". Jobs are missed again and again",
+        true => ", and others too",
+        false => "",
+    };
     format!("{} {count} missed{again}.", blocker.unwrap_or_default())
 }

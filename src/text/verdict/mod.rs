@@ -7,7 +7,7 @@ mod harms;
 
 use super::phrases::{about, number, owners, seconds};
 use crate::analysis::Run;
-use crate::analysis::diagnosis::Cause;
+use crate::analysis::diagnosis::{Cause, Diagnosis};
 use crate::analysis::explanation::{
     Account, Blame, Case, Downtime, Evidence, Explanation, Stranded,
 };
@@ -49,15 +49,19 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             if stays_in_pool && run.workload().is_scheduled() {
                 reason += &harms::stranded(Stranded::InPool);
             }
-        } else if finding.harm != Property::LateWrite || diagnosis.class.is_harmful() {
+        } else if !is_implied(finding.harm, diagnosis) {
             reason += &format!(" {title}.");
         }
     }
     let is_outranked =
-        worst.is_some_and(|it| it.harm != Property::Stepdown) && run.workload().keeps_lock();
+        worst.is_some_and(|it| ![Property::Stepdown, Property::MissedJob].contains(&it.harm));
     if let Some(downtime) = downtime.as_ref().filter(|_| is_outranked) {
         let why = downtime::reasons(downtime, &run.params, &told(explanation));
-        reason += &format!(" Nobody led for {}.{why}", about(downtime.length));
+        if run.workload().keeps_lock() {
+            reason += &format!(" Nobody led for {}.{why}", about(downtime.length));
+        } else if !why.is_empty() {
+            reason += &format!(" Nobody worked for {}.{why}", about(downtime.length));
+        }
     }
     if run.trace.outcome.ending == Ending::CutShort {
         reason +=
@@ -89,24 +93,28 @@ fn harm(run: &Run, explanation: &Explanation, case: &Case, conditions: Option<&B
     };
     let told = told(explanation);
     let (length, why) = (about(downtime.length), downtime::reasons(downtime, &run.params, &told));
+    // The smallest cause of a harm need not be that of its longest gap.
+    let own_faults = downtime::untold_faults(downtime, &run.params, &told);
     match case.finding.harm {
         // The words about missed jobs have the length, and the lock that stood in their way.
-        _ if run.workload().is_scheduled() => Finale::new(
-            title,
-            reason
-                + &downtime::rules(
-                    &Downtime { awaited: None, ..downtime.clone() },
-                    &run.params,
-                    &told,
-                ),
-        ),
+        Property::MissedJob => {
+            let rules = downtime::rules(
+                &Downtime { awaited: None, ..downtime.clone() },
+                &run.params,
+                &told,
+            );
+            Finale::new(
+                title,
+                own_faults.map(|it| it + ". ").unwrap_or_default() + &reason + &rules,
+            )
+        }
         // The wait has cost more than the leader's decision.
-        Property::Stepdown if downtime.is_mostly_holdups => {
+        Property::Stepdown if downtime.is_mostly_holdups && own_faults.is_none() => {
             Finale::new(format!("No leader for {length}."), format!("{reason} {title}{why}"))
         }
         Property::Stepdown => Finale::new(
             title,
-            format!("{reason} Nobody led for {length}.{why}{}", harms::price(case)),
+            format!("{reason}{} Nobody led for {length}.{why}", harms::price(case)),
         ),
         // The verdict comes to the wait after all harms.
         _ => Finale::new(title, reason),
@@ -141,4 +149,11 @@ fn data_of(clients: &[ClientId]) -> String {
         0..=2 => format!("{} data", owners(clients)),
         many => format!("The data of {} clients", number(many)),
     }
+}
+
+/// Whether a harm with the same causes as the worst one goes without saying.
+fn is_implied(harm: Property, diagnosis: &Diagnosis) -> bool {
+    let has = |other| diagnosis.findings.iter().any(|it| it.harm == other);
+    harm == Property::LateWrite && !diagnosis.class.is_harmful()
+        || harm == Property::LeaseOverlap && has(Property::WorkOverlap)
 }

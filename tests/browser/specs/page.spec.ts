@@ -258,7 +258,7 @@ test("every change can be undone, and moving one slider several times is one cha
 
 test("options that are changed are named below the verdict, and can be undone together", async ({ page }) => {
   await open(page, "clients=3&latency=100");
-  await expect(page.locator(".also")).toContainText("Clients: 3 and Latency: 100 ms");
+  await expect(page.locator(".also")).toContainText("There are 3 clients. A message takes 100 ms.");
   await page.getByRole("button", { name: "More options (2)" }).click();
   await page.getByRole("checkbox", { name: "Clients stop when they learn that their lease is over" }).check();
   await expect(page).toHaveURL(/\?obey=on&clients=3&latency=100$/);

@@ -3,7 +3,7 @@
 use lock_simulator::analysis::limits::{Limit, Loss, NoLimit, Report};
 use lock_simulator::analysis::search::Search;
 use lock_simulator::library::refusal;
-use lock_simulator::link::{Bounds, Params, Starts};
+use lock_simulator::link::{Bounds, Params, Renewal, Starts};
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutageForm, OutcomeClass,
     Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
@@ -230,7 +230,13 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
             assert!(lease.length.is_err(), "{link}");
         } else if is_met && refusal(&params).is_none() {
             // Only the minimum hold can make the lease longer than one that fits.
-            let enough = own.lease.max(advised.map_or(Duration::ZERO, |it| it.hold));
+            // If the client renews it, the freeze can come during that hold too.
+            let hold = advised.map_or(Duration::ZERO, |it| it.hold);
+            let is_renewed = hold > params.hold
+                && params.renewal() == Renewal::On
+                && !params.profile().keeps_hold();
+            let renewed = params.work_of_a() + freeze + (params.latency + params.jitter) * 8;
+            let enough = own.lease.max(if is_renewed { hold + renewed } else { hold });
             assert!(lease.length.is_ok_and(|it| it <= enough.round_up(seconds(1))), "{link}");
         } else if let Some(advice) = advice.filter(|_| !is_met) {
             assert!(advice.lease > own.lease || advice.deadline.is_some(), "{link}");
@@ -363,4 +369,12 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
 fn an_outage_that_loses_data_in_the_readers_run_is_said_to_lose_data() {
     let title = report("scenario=outage&work=60&pause=30&clients=3&again=on").summary().0;
     assert_eq!(title, "An outage of 30\u{a0}s can lose your data.");
+}
+
+#[test]
+fn the_limit_for_a_freeze_covers_the_renewals_of_a_minimum_hold() {
+    assert_eq!(
+        answers("workload=cron&work=1&lease=10&hold=30")[0],
+        answers("workload=cron&work=31&lease=10")[0]
+    );
 }

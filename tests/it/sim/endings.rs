@@ -96,6 +96,14 @@ fn timers_go_on_while_a_job_runs_so_one_that_outlasts_its_lock_meets_its_success
 }
 
 #[test]
+fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to_rest() {
+    for link in ["latency=1300", "jitter=1300", "service=consul&lease=15&interval=20"] {
+        let trace = linked(&format!("workload=leader&scenario=normal&{link}"));
+        assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{link}");
+    }
+}
+
+#[test]
 fn a_leader_goes_on_writing_in_the_scenario_of_a_partition() {
     let scenario = linked("library=curator&workload=leader&scenario=partition&pause=100");
     let custom = "library=curator&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";

@@ -90,7 +90,11 @@ fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its
 #[test]
 fn after_hours_of_waiting_for_a_dead_host_the_page_offers_a_shorter_keepalive() {
     let trace = advisory("scenario=custom&faults=crash:A:0.3,cut:A-service:0.3");
-    assert!(said(&trace).contains("2 h 11 min. Only TCP keepalive"), "{}", said(&trace));
+    assert!(
+        said(&trace).contains("2 h 11 min. A was cut off from PostgreSQL. Only TCP keepalive"),
+        "{}",
+        said(&trace)
+    );
     assert_eq!(remedy(&trace).keepalive, seconds(30));
 }
 

@@ -40,3 +40,13 @@ fn a_leader_that_is_shut_down_stops_renewing_even_if_its_release_fails() {
     assert_eq!(trace.outcome.class(), Safe);
     assert!((at(6_000)..at(9_000)).contains(&acquired(&trace, B).0));
 }
+
+#[test]
+fn a_client_does_its_jobs_again_once_the_lock_that_it_left_behind_is_taken_away() {
+    for service in ["redis&renew=on", "postgres"] {
+        let link = format!(
+            "workload=cron&service={service}&scenario=custom&faults=leak:A:0,revoke:A:10,crash:B:0"
+        );
+        assert!(linked(&link).outcome.accepted > 1, "{service}");
+    }
+}

@@ -14,9 +14,7 @@ use lock_simulator::sim::{
     Time, Token, Trace, WorkloadKind, Write,
 };
 use lock_simulator::text::{Verdict, verdict};
-pub use random::{
-    any_setups, custom_setups, long_setups, sample, setups, small_setups, workload_setups,
-};
+pub use random::{any_setups, custom_setups, long_setups, sample, setups, workload_setups};
 
 /// The client that the fault of every scenario happens to.
 pub const A: ClientId = ClientId::A;
@@ -210,8 +208,9 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 
 /// Random runs with every key that are short enough for a search without shortcuts.
 pub fn search_bases() -> impl Iterator<Item = Params> {
-    let bases =
-        sample(small_setups()).map(|params| lock_simulator::analysis::search::base(&params));
+    // A search leaves out the fault of a scenario, and with it the form of an outage.
+    let bases = sample(random::small_setups_with(|key| key.name != "down"))
+        .map(|params| lock_simulator::analysis::search::base(&params));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |params: &Params| {
         // The same goes for services whose takeover takes many steps.

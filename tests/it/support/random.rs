@@ -243,8 +243,16 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
 }
 
 /// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
-pub fn small_setups() -> impl Strategy<Value = Params> {
-    let values: Vec<_> = KEYS.iter().map(|key| small_value(key)).collect();
+fn small_setups() -> impl Strategy<Value = Params> {
+    small_setups_with(|_| true)
+}
+
+/// The same, but only some keys are drawn. The others have their defaults.
+pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
+    let value = |key: &&'static Key| {
+        if is_drawn(key) { small_value(key) } else { Just(key.default()).boxed() }
+    };
+    let values: Vec<_> = KEYS.iter().map(value).collect();
     (values, any::<bool>()).prop_map(|(values, is_custom)| {
         let mut query = Query::default();
         KEYS.iter().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));

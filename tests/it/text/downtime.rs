@@ -24,11 +24,11 @@ fn the_verdict_names_each_rule_that_kept_the_next_client_waiting() {
         ),
         (
             "service=consul&workload=leader&lease=15&scenario=custom&faults=crash:A:5",
-            "No leader for 40 s. A crashed, and B took over. Consul ends a session only after twice its TTL of 15 s. The lock-delay added 15 s. Nothing is lost.",
+            "No leader for 40 s. A crashed, and B took over. Consul ends a session only after twice its TTL of 15 s. The lock-delay held the lock back for 15 s. Nothing is lost.",
         ),
         (
             "library=shedlock&every=1m&work=1&lease=10m&hold=2m&scenario=normal",
-            "No other job starts for 2 min. The minimum hold was 2 min. One job was missed.",
+            "No other job starts for 2 min. The minimum hold was 2 min. One job was missed. Jobs are missed again and again.",
         ),
         (
             "service=redis&retry=8000&scenario=crash",
@@ -44,6 +44,44 @@ fn the_verdict_names_each_rule_that_kept_the_next_client_waiting() {
         ),
     ] {
         assert_eq!(said(&linked(link)), verdict, "{link}");
+    }
+}
+
+#[test]
+fn the_words_about_a_gap_have_the_faults_and_the_successor_of_that_gap() {
+    for (link, words) in [
+        (
+            "leader&faults=hang:A:2:30,stop:A:50",
+            "No work for 30 s. A’s work hung for 30 s. Then A went on.",
+        ),
+        (
+            "leader&service=postgres&clients=3&faults=stop:A:3,crash:B:60",
+            "B crashed. Then C took over.",
+        ),
+        ("leader&again=on&faults=pause:A:3:20,crash:B:60", "B crashed. Then A took over."),
+        ("leader&faults=stop:A:2,hang:B:20:30", "No work for 30 s."),
+        (
+            "leader&service=kubernetes&lease=15&again=on&faults=cut:A-service:3:40,stop:B:100",
+            "B was shut down. B did not release",
+        ),
+        (
+            "cron&service=shedlock&lease=300&work=70&faults=crash:A:5",
+            "for 5 min. A crashed. The work took 70 s. A’s lock",
+        ),
+        (
+            "leader&service=postgres&work=20&faults=pause:A:1:0.5,crash:A:5",
+            "A crashed, and B took over.",
+        ),
+        ("leader&service=consul&lease=10&faults=revoke:A:5", "taken from A, and B took over."),
+        ("cron&service=redis&lease=100&work=20&faults=revoke:A:5", "sent the e-mail without it."),
+        ("cron&work=90", "One job was missed. Jobs are missed again and again."),
+        (
+            "update&service=redis&lease=10m&faults=leak:A:0",
+            "A’s release failed. A’s lease of 10 min had to run out.",
+        ),
+    ] {
+        let said = said(&linked(&format!("scenario=custom&workload={link}")));
+        assert!(said.contains(words), "{link}: {said}");
     }
 }
 
@@ -82,8 +120,9 @@ fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
         ];
         assert!(!has_gap || words.iter().any(|it| said.contains(it)), "{link}: {said}");
         if said.contains("price of safety") {
-            let holding_on =
-                WhatIf::HoldOn.outcome(trace.setup, trace.end + Duration::from_secs(600));
+            let holding_on = WhatIf::HoldOn
+                .world(trace.setup)
+                .map(|it| it.outcome_at(trace.end + Duration::from_secs(600)));
             assert!(
                 holding_on.is_some_and(|it| it.is_unsafe()) && !trace.outcome.is_unsafe(),
                 "{link}"

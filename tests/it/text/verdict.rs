@@ -378,7 +378,10 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
             "stays until the pool closes",
         ),
         ("service=shedlock&scenario=failover", "replicate synchronously"),
-        ("service=consul&workload=cron&scenario=crash&lease=60", "The lock-delay added 15 s."),
+        (
+            "service=consul&workload=cron&scenario=crash&lease=60",
+            "The lock-delay held the lock back for 15 s.",
+        ),
         ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=400",

@@ -35,6 +35,8 @@ pub struct ConnectionLock {
     pub id: ClientId,
     pub options: LockOptions,
     stage: Stage,
+    /// Whether it checks now and then that it still has the lock.
+    checks: bool,
     /// When the stage began.
     since: Time,
     /// When the connection was opened.
@@ -55,6 +57,7 @@ impl ConnectionLock {
             id,
             options,
             stage: Stage::Closed,
+            checks: options.renews,
             since: Time::ZERO,
             opened: Time::ZERO,
             send_at: None,
@@ -89,6 +92,13 @@ impl ConnectionLock {
     /// Whether the server may still have a connection of this client.
     pub fn is_open(&self) -> bool {
         self.stage != Stage::Closed
+    }
+
+    /// Begins to check the lock, if it has not done so.
+    pub fn keep_checking(&mut self, context: &mut Context) {
+        if !std::mem::replace(&mut self.checks, true) {
+            self.hold(context);
+        }
     }
 
     /// Whether the lock stays with its connection, as far as it knows.
@@ -161,7 +171,7 @@ impl ConnectionLock {
 
     fn hold(&mut self, context: &mut Context) {
         self.enter(Stage::Holding, context.now);
-        if self.options.renews {
+        if self.checks {
             self.send_after(self.options.interval, context);
         }
     }
