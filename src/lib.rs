@@ -57,6 +57,7 @@ pub mod analysis;
 #[cfg(feature = "ui")]
 #[doc(hidden)]
 pub mod app;
+#[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
 pub mod conformance;
 #[doc(hidden)]

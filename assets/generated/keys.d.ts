@@ -4,8 +4,8 @@
 export interface Keys {
   /** The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise. */
   exercise?: string | number;
-  /** A client library. It sets the service, the workload and its own defaults. Other keys override these. */
-  library?: "none" | "client-go" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
+  /** A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these. */
+  library?: "none" | "client-go" | "etcd" | "patroni" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
   /** The lock service. */
   service?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby" | "kubernetes" | "postgres" | "shedlock" | "consul";
   /** What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing. */
@@ -60,6 +60,8 @@ export interface Keys {
   starts?: string | number;
   /** ZooKeeper’s tick, in seconds. */
   tick?: string | number;
+  /** The longest session that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks. */
+  maxsession?: string | number;
   /** How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul. */
   lockdelay?: string | number;
   /** Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client. */
@@ -71,9 +73,13 @@ export interface Keys {
   /** Whether a waiter that polls draws the random waits that delay its takeover most. */
   unlucky?: boolean | "on" | "off";
   /** How many servers Redlock has. */
-  nodes?: "3" | "5" | "7";
-  /** How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random. */
+  nodes?: "1" | "3" | "5" | "7";
+  /** How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random, unless a library has its own rule. */
   retry?: string | number;
+  /** After how many tries a client of Redis, Redlock or ShedLock gives up. A scheduled job always tries once. */
+  tries?: string | number;
+  /** Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it, as Laravel’s `onOneServer()` does. */
+  once?: boolean | "on" | "off";
   /** Whether a Redis server counts its holders with `INCR`, as a fencing token. */
   token?: "none" | "incr";
   /** How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own. */

@@ -55,7 +55,7 @@ enum Command {
     All,
     /// Try only the finer points whose sentence has this text, and add the results to the record.
     Points { text: String },
-    /// Run the cases with real client programs three times, and add the results to their record.
+    /// Run the programs of real libraries through their cases, and add the results to their record.
     Clients(black_box::Selection),
     /// Run one link of the page, and compare it with the model.
     Run {
@@ -71,7 +71,7 @@ enum Command {
     Client { number: String, config: String },
 }
 
-/// How often `all` runs each cell, and `clients` each case.
+/// How often `all` runs each cell.
 const REPEAT: u32 = 3;
 
 fn main() -> ExitCode {

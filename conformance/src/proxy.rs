@@ -4,14 +4,16 @@
 //! the run. While it is cut nothing gets through: as on a real network that loses packets, TCP
 //! delivers after the cut what was sent during it, unless one of the ends has given up by then.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{mpsc, watch};
+use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
@@ -34,6 +36,12 @@ struct Control {
     cuts: watch::Sender<u32>,
     /// Rises whenever all connections are dropped.
     generation: watch::Sender<u64>,
+    /// Whether nobody listens at the address.
+    refuses: watch::Sender<bool>,
+    /// Whether a connection on which the client sends something goes silent for good.
+    swallows: AtomicBool,
+    /// Tells of each piece from the client, before that is passed on.
+    requests: Notify,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -42,9 +50,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 impl Proxy {
     /// Opens a way to `upstream` at an address on this machine.
-    pub async fn open(ip: IpAddr, upstream: SocketAddr, latency: Duration) -> Result<Proxy> {
+    pub async fn open(
+        address: SocketAddr,
+        upstream: SocketAddr,
+        latency: Duration,
+    ) -> Result<Proxy> {
         let listener =
-            TcpListener::bind((ip, 0)).await.with_context(|| format!("no port is free on {ip}"))?;
+            TcpListener::bind(address).await.with_context(|| format!("{address} is not free"))?;
         let address = listener.local_addr()?;
         let control = Arc::new(Control {
             latency,
@@ -52,8 +64,11 @@ impl Proxy {
             extra: Mutex::default(),
             cuts: watch::Sender::new(0),
             generation: watch::Sender::new(0),
+            refuses: watch::Sender::new(false),
+            swallows: AtomicBool::new(false),
+            requests: Notify::new(),
         });
-        let accepting = tokio::spawn(accept(listener, control.clone()));
+        let accepting = tokio::spawn(listen(listener, address, control.clone()));
         Ok(Proxy { address, control, accepting })
     }
 
@@ -70,6 +85,24 @@ impl Proxy {
     /// Ends a cut.
     pub fn restore(&self) {
         self.control.cuts.send_modify(|cuts| *cuts = cuts.saturating_sub(1));
+    }
+
+    /// Drops all connections and refuses new ones, as a server that is down does, or ends that.
+    pub fn refuse(&self, refuses: bool) {
+        self.control.refuses.send_replace(refuses);
+        if refuses {
+            self.control.generation.send_modify(|generation| *generation += 1);
+        }
+    }
+
+    /// Begins or ends a time whose requests are never answered. Later connections work again.
+    pub fn swallow(&self, swallows: bool) {
+        self.control.swallows.store(swallows, Relaxed);
+    }
+
+    /// Waits until the client sends something. A fault within the latency still catches that.
+    pub async fn next_request(&self) {
+        self.control.requests.notified().await;
     }
 
     /// Lets the next piece that the client sends take longer.
@@ -91,7 +124,21 @@ impl Drop for Proxy {
     }
 }
 
-async fn accept(listener: TcpListener, control: Arc<Control>) {
+async fn listen(mut listener: TcpListener, address: SocketAddr, control: Arc<Control>) {
+    let mut refuses = control.refuses.subscribe();
+    loop {
+        tokio::select! {
+            () = accept(listener, &control) => {}
+            _ = refuses.wait_for(|&refuses| refuses) => {}
+        }
+        // The sender lives as long as the control, so that this cannot fail.
+        let _ = refuses.wait_for(|&refuses| !refuses).await;
+        let Ok(again) = TcpListener::bind(address).await else { return };
+        listener = again;
+    }
+}
+
+async fn accept(listener: TcpListener, control: &Arc<Control>) {
     // An error means that this one connection came to nothing; the client tries again.
     loop {
         if let Ok((client, _)) = listener.accept().await {
@@ -104,7 +151,11 @@ async fn accept(listener: TcpListener, control: Arc<Control>) {
 async fn carry(mut client: TcpStream, control: Arc<Control>) {
     let mut dropped = control.generation.subscribe();
     let work = async {
+        let was_cut = *control.cuts.borrow() > 0;
         uncut(&control).await;
+        if was_cut && has_given_up(&client) {
+            return;
+        }
         let upstream = *lock(&control.upstream);
         let Ok(mut server) = TcpStream::connect(upstream).await else {
             return;
@@ -125,6 +176,12 @@ async fn carry(mut client: TcpStream, control: Arc<Control>) {
     }
 }
 
+/// Whether the client has closed its end, though not all that it has sent is read.
+fn has_given_up(client: &TcpStream) -> bool {
+    let mut socket = [PollFd::new(client, PollFlags::RDHUP)];
+    poll(&mut socket, Some(&Timespec::default())).is_ok_and(|ready| ready > 0)
+}
+
 async fn uncut(control: &Control) {
     // The sender lives as long as the control, so that this cannot fail.
     let _ = control.cuts.subscribe().wait_for(|&cuts| cuts == 0).await;
@@ -138,9 +195,13 @@ async fn pass(
     forth: bool,
 ) {
     let (queue, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(ON_ITS_WAY);
+    let has_given_up = &AtomicBool::new(false);
     let read = async move {
         let mut buffer = vec![0; 64 * 1_024];
         while let Ok(length @ 1..) = from.read(&mut buffer).await {
+            if forth {
+                control.requests.notify_waiters();
+            }
             let extra =
                 if forth { std::mem::take(&mut *lock(&control.extra)) } else { Duration::ZERO };
             let due = Instant::now() + control.latency + extra;
@@ -148,15 +209,22 @@ async fn pass(
                 break;
             }
         }
+        has_given_up.store(*control.cuts.borrow() > 0, Relaxed);
     };
     let write = async {
+        let mut is_silent = false;
         while let Some((due, piece)) = arriving.recv().await {
             sleep_until(due).await;
             uncut(control).await;
-            if to.write_all(&piece).await.is_err() {
+            if has_given_up.load(Relaxed) {
+                break;
+            }
+            is_silent |= forth && control.swallows.load(Relaxed);
+            if !is_silent && to.write_all(&piece).await.is_err() {
                 return;
             }
         }
+        uncut(control).await;
         // The other end may be gone already.
         let _ = to.shutdown().await;
     };
@@ -165,7 +233,7 @@ async fn pass(
 
 #[cfg(test)]
 mod tests {
-    use std::net::Ipv4Addr;
+    use std::net::{IpAddr, Ipv4Addr};
 
     use super::*;
 
@@ -184,7 +252,7 @@ mod tests {
                 });
             }
         });
-        let link = Proxy::open(HERE, upstream, LATENCY).await.expect("a link");
+        let link = Proxy::open((HERE, 0).into(), upstream, LATENCY).await.expect("a link");
         let stream = TcpStream::connect(link.address()).await.expect("a connection");
         (link, stream)
     }
@@ -225,6 +293,30 @@ mod tests {
         };
         let (took, ()) = tokio::join!(round_trip(&mut stream), restore);
         assert!(took >= cut, "it came through after {took:?}");
+    }
+
+    #[tokio::test]
+    async fn a_link_that_refuses_drops_its_connections_and_takes_new_ones_only_afterwards() {
+        let (link, mut stream) = echo().await;
+        round_trip(&mut stream).await;
+        link.refuse(true);
+        assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "the connection is still there");
+        assert!(TcpStream::connect(link.address()).await.is_err());
+        link.refuse(false);
+        tokio::time::sleep(LATENCY).await;
+        round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
+    }
+
+    #[tokio::test]
+    async fn a_swallowed_request_is_never_answered_but_a_new_connection_works() {
+        let (link, mut stream) = echo().await;
+        link.swallow(true);
+        let (_, sent) = tokio::join!(link.next_request(), stream.write_all(b"x"));
+        sent.expect("the link takes it");
+        tokio::time::sleep(LATENCY * 20).await;
+        link.swallow(false);
+        round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
+        assert!(tokio::time::timeout(LATENCY * 20, round_trip(&mut stream)).await.is_err());
     }
 
     #[tokio::test]

@@ -12,12 +12,13 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread::sleep;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use rustix::process::{Pid, Signal, getpid, kill_process};
+use rustix::process::{Pid, Signal, geteuid, getpid, kill_process};
 use tokio::sync::{Mutex, MutexGuard};
 
 /// The first word of the janitor's command line.
@@ -32,7 +33,8 @@ const DEAF: &str = "trap '' HUP INT TERM; exec \"$@\"";
 pub struct Sandbox {
     ip: IpAddr,
     folder: PathBuf,
-    next_port: AtomicU16,
+    /// Counts addresses and folders. All parts of a sandbox share it.
+    counter: Arc<AtomicU32>,
     /// Locked by the run that is starting its servers.
     starting: Mutex<()>,
     janitor: Option<(Child, ChildStdin)>,
@@ -66,9 +68,29 @@ impl Sandbox {
         // From here on the folder is the janitor's to remove.
         let folder = folder.keep().canonicalize()?;
         let ip = own_address(getpid());
-        let next_port = AtomicU16::new(20_000);
+        let counter = Arc::default();
         let starting = Mutex::new(());
-        Ok(Sandbox { ip, folder, next_port, starting, janitor: Some((janitor, stdin)) })
+        Ok(Sandbox { ip, folder, counter, starting, janitor: Some((janitor, stdin)) })
+    }
+
+    /// A sandbox within this one, which can be [cleared](Sandbox::clear) by itself.
+    ///
+    /// # Errors
+    ///
+    /// If its folder cannot be made.
+    pub fn part(&self) -> Result<Sandbox> {
+        let (folder, counter) = (self.folder("part")?, self.counter.clone());
+        Ok(Sandbox { ip: self.ip, folder, counter, starting: Mutex::new(()), janitor: None })
+    }
+
+    /// Ends all that runs in it, and removes its files.
+    ///
+    /// # Errors
+    ///
+    /// If they cannot be removed.
+    pub async fn clear(&self) -> Result<()> {
+        let folder = self.folder.clone();
+        tokio::task::spawn_blocking(move || clear(&folder)).await?
     }
 
     /// The run's own address: all of 127.0.0.0/8 is this machine, and each run takes another part
@@ -85,7 +107,9 @@ impl Sandbox {
 
     /// An address that nobody else uses.
     pub fn address(&self) -> SocketAddr {
-        SocketAddr::new(self.ip, self.next_port.fetch_add(1, Ordering::Relaxed))
+        // Linux hands out the ports from 32,768 on by itself.
+        let number = self.counter.fetch_add(1, Ordering::Relaxed) % 22_000;
+        SocketAddr::new(self.ip, 10_000 + number as u16)
     }
 
     /// Makes a new folder, whose name begins with `name`.
@@ -94,7 +118,7 @@ impl Sandbox {
     ///
     /// If it cannot be made.
     pub fn folder(&self, name: &str) -> Result<PathBuf> {
-        let number = self.next_port.fetch_add(1, Ordering::Relaxed);
+        let number = self.counter.fetch_add(1, Ordering::Relaxed);
         let folder = self.folder.join(format!("{name}-{number}"));
         fs::create_dir(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
         Ok(folder)
@@ -106,6 +130,26 @@ impl Sandbox {
         let mut command = tokio::process::Command::new(program);
         command.current_dir(&self.folder).kill_on_drop(true);
         command
+    }
+
+    /// The same, but it works in `folder`, and not as root. PostgreSQL and PgBouncer insist on that.
+    ///
+    /// # Errors
+    ///
+    /// If the folder cannot be given away.
+    pub fn unprivileged(
+        &self,
+        program: impl AsRef<OsStr>,
+        folder: &Path,
+    ) -> Result<tokio::process::Command> {
+        const NOBODY: u32 = 65_534;
+        let mut command = self.command(program);
+        command.current_dir(folder);
+        if geteuid().is_root() {
+            std::os::unix::fs::chown(folder, Some(NOBODY), Some(NOBODY))?;
+            command.uid(NOBODY).gid(NOBODY);
+        }
+        Ok(command)
     }
 }
 
@@ -145,6 +189,10 @@ fn own_address(process: Pid) -> IpAddr {
 pub fn janitor(folder: &Path) -> Result<()> {
     // Nothing is ever written. The read ends when the harness closes its end.
     let _ = std::io::stdin().read_to_end(&mut Vec::new());
+    clear(folder)
+}
+
+fn clear(folder: &Path) -> Result<()> {
     // A process may be just starting another one, so it takes two looks in a row that find none.
     let mut quiet = 0;
     while quiet < 2 {
@@ -160,7 +208,7 @@ pub fn janitor(folder: &Path) -> Result<()> {
 }
 
 /// The processes that work in a folder.
-fn inhabitants(folder: &Path) -> Vec<Pid> {
+pub fn inhabitants(folder: &Path) -> Vec<Pid> {
     let Ok(processes) = fs::read_dir("/proc") else {
         return Vec::new();
     };

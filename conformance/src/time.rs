@@ -12,6 +12,11 @@ use serde::{Deserialize, Serialize};
 pub struct Stamp(u64);
 
 impl Stamp {
+    /// So long before.
+    pub fn before(self, duration: Duration) -> Stamp {
+        Stamp(self.0.saturating_sub(duration.as_micros() as u64))
+    }
+
     /// What the clock shows now.
     pub fn now() -> Stamp {
         let now = clock_gettime(ClockId::Monotonic);

@@ -188,7 +188,8 @@ fn placeholder(fault: Fault) -> Fault {
 pub fn suspects(params: &Params) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
-    let fixed = [&SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
+    let fixed =
+        [&LIBRARY, &SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&JOB, &WORK, &RENEW, &LATENCY];
     // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.

@@ -1,8 +1,8 @@
 //! Remedies for the harms of a run. Each is run before it is offered.
 
+use super::limits::more_tries;
 use super::run::{NEVER, Run, ServiceFaultKind};
-use crate::library::refusal;
-use crate::link::{Params, Pool, Renewal, Shutdown};
+use crate::link::{Params, Pool, Renewal, Shutdown, schema};
 use crate::sim::{ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock};
 
 /// Suggested lengths are multiples of this.
@@ -74,6 +74,10 @@ pub enum Means {
     NoRenewal,
     /// Clients begin again after a failure.
     Retry,
+    /// A waiter has this many tries.
+    Tries(u32),
+    /// The lock is granted only once in each period.
+    OncePerPeriod,
     /// The job is due less often.
     Period,
     /// A health check kills a client so long after it began to hang.
@@ -133,7 +137,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
         .into_iter()
         .chain(candidates)
         .filter(|(_, it)| *it != params && it.checked().is_some())
-        .filter(|(_, it)| refusal(it).is_none() || refusal(&params).is_some())
+        .filter(|(_, it)| it.broken_rule().is_none() || params.broken_rule().is_some())
         .map(|(means, it)| (means, it.settled(), Outcome::of(it.setup())));
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
     let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
@@ -239,7 +243,10 @@ fn against_duplicates(run: &Run) -> Vec<Candidate> {
         (Means::Check(Policy::Idempotent), Params { storage: Policy::Idempotent, ..params }),
     ];
     // A hold of a whole period would stand in the way of the next job.
-    (hold < params.every).then_some(held).into_iter().chain(others).collect()
+    let held = (hold < params.every).then_some(held);
+    let has_once = params.library().is_some_and(|it| it.field(&schema::ONCE, &params).is_some());
+    let once = has_once.then_some((Means::OncePerPeriod, Params { once: true, ..params }));
+    once.into_iter().chain(held).chain(others).collect()
 }
 
 fn against_overlap(run: &Run) -> Vec<Candidate> {
@@ -270,13 +277,15 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     let params = run.params;
     let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
     let every = (lease + params.hold).max(params.every);
-    let mut candidates = vec![
+    let patient = |tries| (Means::Tries(tries), Params { tries: Some(tries), ..params });
+    let mut candidates = Vec::from_iter(more_tries(&params).map(patient));
+    candidates.extend([
         commit_first(params),
         leased(params, within_period(run, lease)),
         (Means::NoRenewal, Params { renew: Renewal::Off, ..params }),
         (Means::Retry, Params { retry_job: true, ..params }),
         (Means::NoHold, Params { hold: Duration::ZERO, ..params }),
-    ];
+    ]);
     // A longer period would also hide a lock that is stuck.
     if longest_work(run) >= params.every {
         candidates.push((Means::Period, Params { every, ..params }));

@@ -15,14 +15,14 @@ use indicatif::ProgressBar;
 use lock_simulator::analysis::limits::{Limit, Loss, Report};
 use lock_simulator::analysis::search::{Findings, Scope, Search};
 use lock_simulator::course::{Exercise, Grade, Grading};
-use lock_simulator::library::Library;
 use lock_simulator::link::{Bounds, Kinds, Query};
 use lock_simulator::picture;
 use lock_simulator::picture::{Picture, Place, Scene, Theme, export, file};
 use lock_simulator::sim::{FaultKind, Frequency, Property};
+use lock_simulator::text::library::{printed, why_refused};
 use lock_simulator::text::limits::ASSUMPTIONS;
 use lock_simulator::text::search::{SearchSummary, answer_word, bounds_in_words, runs};
-use lock_simulator::text::settings::why_refused;
+
 use lock_simulator::text::{exact, log_text, property_clause, sentence};
 use serde_json::json;
 
@@ -222,7 +222,8 @@ fn plain(text: &str) -> String {
 }
 
 fn limits(query: &Query, format: Format) -> String {
-    let report = Report::with_library(&query.params.settled(), query.library().map(Library::get));
+    let report = Report::of(&query.params.settled());
+    let printed = report.settings().as_ref().and_then(printed);
     let link = |params| Query::from(params).print();
     match format {
         Format::Text => {
@@ -239,7 +240,10 @@ fn limits(query: &Query, format: Format) -> String {
                 }
             }
             text.extend(report.offer().map(|offer| format!("\n{}.\n", offer.says())));
-            text.extend(report.code().map(|code| format!("\n{}\n{code}\n", report.code_caption())));
+            text.extend(
+                printed
+                    .map(|it| format!("\n{} {}\n{}\n", report.code_caption(), it.origin, it.text)),
+            );
             plain(&format!("{text}\n{ASSUMPTIONS}"))
         }
         Format::Json => {
@@ -258,7 +262,7 @@ fn limits(query: &Query, format: Format) -> String {
                 "outage": outage,
                 "takeover": limit(report.own.takeover),
                 "lease": limit(report.lease),
-                "settings": report.code(),
+                "settings": printed.map(|it| it.text),
                 "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
             });
             format!("{json:#}")

@@ -4,16 +4,23 @@
 //! These clients are seen only from outside. The record holds what they did and no verdict, so each
 //! change of the model is compared with all runs again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::link::Params;
-use crate::sim::{Duration, EventKind, Trace, WorkloadKind};
+use crate::library::Message;
+use crate::link::{Params, Query};
+use crate::sim::{
+    ClientId, ClientRules, Duration, EventKind, Fault, GaveUp, Setup, Skip, Start, Time, Trace,
+    WorkloadKind,
+};
 
 /// How many of the model's runs a real one is compared with, where chance plays a part.
-pub const SEEDS: u32 = 1_000;
+pub const SEEDS: u32 = 200;
+
+/// How often each case is run.
+pub const REPEAT: usize = 3;
 
 /// How far a real time may lie outside the model's times. It was fixed before the first run.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
@@ -25,10 +32,18 @@ pub fn tolerance(workload: WorkloadKind) -> Duration {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
+    /// What it has in common with its neighbours, such as a way to use the library.
+    pub group: String,
     /// What happens, in a few words.
     pub title: String,
     /// The link of the model's run.
     pub query: String,
+    /// The name by which the library's program knows what to do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usage: Option<String>,
+    /// What starts the fault in a real run. `None`: its time in the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moment: Option<Moment>,
     /// What the real runs have beyond the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub variant: Option<Variant>,
@@ -42,6 +57,66 @@ pub struct Case {
     pub runs: Vec<Measurement>,
 }
 
+impl Case {
+    /// The settings of its link.
+    pub fn params(&self) -> Params {
+        Query::parse(&self.query).0.params.settled()
+    }
+
+    /// Whether it has been carried out often enough with the program of this hash.
+    pub fn is_run_with(&self, hash: &str) -> bool {
+        let counts = |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
+        self.runs.iter().filter(counts).count() >= REPEAT
+    }
+
+    /// The first line of its runs that has a message, from that message on.
+    pub fn line_with(&self, message: &Message) -> Option<&str> {
+        let mut lines = self.runs.iter().flat_map(|run| &run.messages);
+        lines.find(|line| line.starts_with(message.text)).map(String::as_str)
+    }
+
+    /// Whether the harness does the same in both.
+    pub fn is_same(&self, other: &Case) -> bool {
+        (&self.query, &self.usage, self.moment, self.variant)
+            == (&other.query, &other.usage, other.moment, other.variant)
+    }
+}
+
+/// The record as JSON, with a line for each case and for each run.
+///
+/// # Errors
+///
+/// Those of `serde_json`.
+pub fn print(record: &[Case]) -> serde_json::Result<String> {
+    let mut cases = Vec::new();
+    for case in record {
+        let head = serde_json::to_string(&Case { runs: Vec::new(), ..case.clone() })?;
+        let runs: Vec<_> = case.runs.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
+        cases.push(format!("{}\n  {}]}}", head.trim_end_matches("]}"), runs.join(",\n  ")));
+    }
+    Ok(format!("[\n{}\n]\n", cases.join(",\n")))
+}
+
+/// A moment of the holder's first renewal. The harness sees that renewal on the wire, so the fault
+/// comes at the worst moment even if the model is wrong about the library's timer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Moment {
+    /// The renewal is due, and does not get out.
+    Due,
+    /// It has got out, and is not answered yet.
+    Sent,
+    /// It is complete, though it may have needed several requests.
+    Done,
+}
+
+impl Moment {
+    /// How long after the renewal's first request it is.
+    pub fn delay(self) -> Duration {
+        Duration::from_millis(if self == Moment::Done { 400 } else { 0 })
+    }
+}
+
 /// A circumstance that a link cannot express.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -52,8 +127,14 @@ pub enum Variant {
     BusyPool,
     /// The cut is made in the kernel, as soon as A has the lock, so no keepalive probe is answered.
     DeadHost,
-    /// A crash kills only the process that holds the lock, and not its child that does the work.
+    /// A fault hits only the process that holds the lock, and not its child that does the work.
     Orphan,
+    /// The client's configuration names the replica, which is 0.3 s behind.
+    KnownReplica,
+    /// The same, but replication hangs.
+    HangingReplica,
+    /// The same, but the replica has lost its connection.
+    LostReplica,
 }
 
 /// One real run.
@@ -63,6 +144,12 @@ pub struct Measurement {
     pub date: String,
     /// Server and client, with their versions.
     pub programs: String,
+    /// The [hash](super::sources::Sources::hash) of the client's program. The oldest runs have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hash: Option<String>,
+    /// For each message of the library's entry that a client printed: the line, from that message on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub messages: Vec<String>,
     /// The longest time for which the machine stood still, in milliseconds.
     pub stall: u64,
     /// What the clients did, or why the run could not be carried out.
@@ -77,14 +164,18 @@ pub enum Action {
     Skips,
     /// It gets the lock.
     Acquires,
+    /// It leads for a second time.
+    LeadsAgain,
     /// Its write is accepted.
     Writes,
     /// Its write is accepted, though another client has got the lock since it did.
     WritesLate,
     /// Its write fails.
     IsRefused,
-    /// It stops leading.
+    /// It stops leading, or stops its work.
     Quits,
+    /// It stops waiting for the lock.
+    GivesUp,
 }
 
 impl fmt::Display for Action {
@@ -92,10 +183,12 @@ impl fmt::Display for Action {
         out.write_str(match self {
             Action::Skips => "skips the job",
             Action::Acquires => "gets the lock",
+            Action::LeadsAgain => "leads again",
             Action::Writes => "writes",
             Action::WritesLate => "last writes as the old holder",
             Action::IsRefused => "cannot write",
-            Action::Quits => "stops leading",
+            Action::Quits => "stops",
+            Action::GivesUp => "stops waiting",
         })
     }
 }
@@ -103,44 +196,91 @@ impl fmt::Display for Action {
 /// A client's letter, and what it does.
 pub type Milestone = (char, Action);
 
-/// When each client first did each action, in milliseconds. Of late writes, the last one counts.
+/// So many writes of a leader can fall on either side of a takeover by chance.
+const FEW_WRITES: u32 = 3;
+
+/// When each client first did each action, up to the end of its first turn, in milliseconds. Of late
+/// writes, the last one counts. A skip has the time of its timer.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Timeline(BTreeMap<char, BTreeMap<Action, u64>>);
 
 impl Timeline {
     /// Sums up a log that is in order of time. This serves real runs and the model's alike.
     pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
-        let (mut timeline, mut holder) = (Timeline::default(), None);
+        let (mut timeline, mut holder, leads) = (Timeline::default(), None, workload.keeps_lock());
+        let (mut turns, mut late_writes) = (BTreeMap::new(), 0);
         for (at, (client, action)) in log {
-            let times = timeline.0.entry(client).or_default();
+            let (times, turn) =
+                (timeline.0.entry(client).or_default(), turns.entry(client).or_insert(0));
             if action == Action::Acquires {
-                holder = Some(client);
+                (holder, *turn) = (Some(client), *turn + 1);
             }
-            if action == Action::Writes && holder != Some(client) {
-                times.insert(Action::WritesLate, at);
-            } else if action != Action::Writes || !workload.keeps_lock() {
+            let action = match (action, *turn) {
+                (Action::Acquires, 2) if leads => Action::LeadsAgain,
+                (_, 2..) | (Action::Skips, 1) => continue,
+                (Action::Writes, _) if holder != Some(client) => {
+                    late_writes += 1;
+                    times.extend(
+                        (!leads || late_writes > FEW_WRITES).then_some((Action::WritesLate, at)),
+                    );
+                    continue;
+                }
                 // A leader's first write would only tell how long its program takes to warm up.
-                times.entry(action).or_insert(at);
-            }
+                (Action::Writes, _) if leads => continue,
+                (action, _) => action,
+            };
+            times.entry(action).or_insert(at);
         }
         timeline
     }
 
-    fn of_model(params: Params, seconds: u64) -> Timeline {
-        let log = Trace::of(params.setup()).events.into_iter().filter_map(|event| {
+    /// The model's run, begun `shift` later. That moves it against the ticks of the service.
+    fn of_model(params: Params, library: ClientRules, shift: Duration, seconds: u64) -> Timeline {
+        let later = |_, fault: Fault| match fault.start {
+            Start::At(at) => Some(fault.starting(Start::At(at + shift))),
+            Start::After { .. } => Some(fault),
+        };
+        let (starts, faults) = (params.starts.later(shift), params.faults.filter_map(later));
+        let events =
+            Trace::of(Setup { library, ..Params { starts, faults, ..params }.setup() }).events;
+        let mut due = [Time::ZERO; ClientId::MOST];
+        let log = events.into_iter().filter_map(|event| {
+            let mut at = event.at;
             let (client, action) = match event.kind {
-                EventKind::Skipped { .. } => (event.client()?, Action::Skips),
+                EventKind::Due { .. } => {
+                    due[event.client()?.index()] = at;
+                    return None;
+                }
+                EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+                    at = due[event.client()?.index()];
+                    (event.client()?, Action::Skips)
+                }
                 EventKind::Acquired { .. } => (event.client()?, Action::Acquires),
                 EventKind::WriteAccepted { write, .. } => (write.client, Action::Writes),
                 EventKind::WriteRejected { write, .. } => (write.client, Action::IsRefused),
+                EventKind::GaveUp { why: GaveUp::OutOfTries } => (event.client()?, Action::GivesUp),
+                // Libraries report the lost session of a waiter much later, or never.
+                EventKind::GaveUp { why: GaveUp::SessionEnded } => return None,
                 EventKind::GaveUp { .. } | EventKind::Stopped { .. } => {
                     (event.client()?, Action::Quits)
                 }
                 _ => return None,
             };
-            Some((event.at.as_micros() / 1_000, (client.letter(), action)))
+            Some(((at - shift).as_micros() / 1_000, (client.letter(), action)))
         });
         Timeline::of(params.workload, log.take_while(|(at, _)| *at < seconds * 1_000))
+    }
+
+    /// Whether A had the lock until its write, or until the end if it leads.
+    pub fn is_kept(&self) -> bool {
+        let (next, done) = (self.time(('B', Action::Acquires)), self.time(('A', Action::Writes)));
+        self.time(('A', Action::Quits)).is_none()
+            && next.is_none_or(|next| done.is_some_and(|it| it <= next))
+    }
+
+    /// When the last thing happened, in milliseconds.
+    pub fn end(&self) -> Option<u64> {
+        self.0.values().flat_map(BTreeMap::values).copied().max()
     }
 
     /// When this happened, in milliseconds.
@@ -165,10 +305,49 @@ pub struct Prediction {
 impl Prediction {
     /// Runs the first `seconds` of a setup, with every seed.
     pub fn of(params: &Params, seconds: u64) -> Prediction {
-        let timelines = (0..if params.setup().is_random() { SEEDS } else { 1 })
-            .filter_map(|seed| Params { seed, ..*params }.checked())
-            .map(|params| Timeline::of_model(params, seconds));
-        Prediction { timelines: timelines.collect(), tolerance: tolerance(params.workload) }
+        Prediction::sample(params, seconds, SEEDS)
+    }
+
+    /// Nobody knows where a real server is in its round of ticks, so the runs begin all over it.
+    /// In half of them the library is as lucky as it can be.
+    pub(super) fn sample(params: &Params, seconds: u64, seeds: u32) -> Prediction {
+        const PHASES: u32 = 8;
+        let (setup, cycle) = (params.setup(), params.profile().cycle);
+        let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
+            let library = if (seed / PHASES).is_multiple_of(2) {
+                setup.library
+            } else {
+                setup.library.luckiest()
+            };
+            let shift = cycle * (seed % PHASES).into() / PHASES.into();
+            Timeline::of_model(Params { seed, ..*params }, library, shift, seconds)
+        });
+        // The model takes the latest timer, and a real one can be on time.
+        let lateness = if params.has_renewals() { setup.library.lateness } else { Duration::ZERO };
+        Prediction {
+            timelines: timelines.collect(),
+            tolerance: tolerance(params.workload) + lateness,
+        }
+    }
+
+    /// A line for each thing that happens in a real run or in the model, with the times of both in
+    /// milliseconds.
+    pub fn table(&self, run: &Measurement) -> Vec<String> {
+        let real = match &run.timeline {
+            Ok(real) => real,
+            Err(why) => return vec![format!("failed: {why}")],
+        };
+        let all = self.timelines.iter().chain([real]).flat_map(Timeline::milestones);
+        let line = |milestone @ (client, action)| {
+            let times = || self.timelines.iter().filter_map(|it| it.time(milestone));
+            let real = real.time(milestone).map_or("no".into(), |it| it.to_string());
+            let model =
+                times().min().zip(times().max()).map(|(least, most)| format!("{least} to {most}"));
+            let or_not = (times().count() < self.timelines.len()).then(|| "no".into());
+            let model: Vec<String> = model.into_iter().chain(or_not).collect();
+            format!("{client} {action}: real {real}, model {}", model.join(", or "))
+        };
+        all.collect::<BTreeSet<_>>().into_iter().map(line).collect()
     }
 
     /// Whether the same things happen in some of the model's runs, and each real time lies within

@@ -2,6 +2,8 @@
 //! writes it, and the site publishes it.
 
 pub mod clients;
+pub mod plan;
+pub mod sources;
 
 use std::collections::BTreeMap;
 use std::fmt;

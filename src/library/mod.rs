@@ -1,144 +1,56 @@
-//! Client libraries: the settings of a run in their words. Each has a folder. Their defaults belong
-//! to the link: see [`LibraryId`].
+//! Client libraries, as data. Each has a folder with its entry and its program.
+//!
+//! An entry is written in the keys of links. `link` reads it: the defaults and the client of a run
+//! follow from it, and so does the code that the page prints.
 
-mod client_go;
-mod curator;
-mod laravel;
-mod node_redlock;
-mod redis_py;
-mod redisson;
-mod redsync;
-mod shedlock;
+mod entry;
 
-mod field;
+pub use entry::{
+    Field, Language, Lengths, Library, Message, Program, Relation, Remedy, Rule, Unit, Usage, When,
+};
 
-pub use field::{Field, Unit};
+use crate::sim::choice::choices;
 
-use crate::link::{Key, LibraryId, Params, in_units, schema};
-use crate::sim::{Duration, RecordRules};
+/// Makes the modules, the words in links, and the lookup from one list.
+macro_rules! libraries {
+    ($($id:ident = $word:literal in $folder:ident,)+) => {
+        $(mod $folder;)+
 
-/// A library that takes locks.
-#[derive(Debug)]
-pub struct Library {
-    /// What a link calls it.
-    pub id: LibraryId,
-    /// Its name on the page.
-    pub name: &'static str,
-    /// The version that the entry describes.
-    pub version: &'static str,
-    /// The address of its source code.
-    pub source: &'static str,
+        choices! {
+            /// A library that takes locks.
+            LibraryId { $(#[doc = $word] $id = $word,)+ }
+        }
 
-    /// What it does, and where the model differs.
-    pub behaviour: &'static str,
-    /// Its settings.
-    pub fields: &'static [Field],
-    /// The settings in its syntax. `{name}` stands for the value of a field. A line is left out if
-    /// its field does not apply.
-    pub code: &'static str,
-    /// What begins a comment in its language.
-    pub comment: &'static str,
-    /// What it logs or throws when it has lost a lock, without the parts that vary.
-    pub messages: &'static [&'static str],
+        impl LibraryId {
+            /// All that is known of it.
+            pub fn entry(self) -> &'static Library {
+                match self { $(LibraryId::$id => &$folder::LIBRARY,)+ }
+            }
+
+            /// The name of its folder in `src/library`.
+            pub fn folder(self) -> &'static str {
+                match self { $(LibraryId::$id => stringify!($folder),)+ }
+            }
+        }
+    };
 }
 
-impl PartialEq for Library {
-    fn eq(&self, other: &Library) -> bool {
-        self.id == other.id
-    }
+libraries! {
+    ClientGo = "client-go" in client_go,
+    Etcd = "etcd" in etcd,
+    Patroni = "patroni" in patroni,
+    ShedLock = "shedlock" in shedlock,
+    Redisson = "redisson" in redisson,
+    RedisPy = "redis-py" in redis_py,
+    NodeRedlock = "node-redlock" in node_redlock,
+    Redsync = "redsync" in redsync,
+    Laravel = "laravel" in laravel,
+    Curator = "curator" in curator,
 }
-
-impl Eq for Library {}
 
 impl Library {
-    /// The library that a link names.
-    pub fn get(id: LibraryId) -> &'static Library {
-        match id {
-            LibraryId::ClientGo => &client_go::LIBRARY,
-            LibraryId::ShedLock => &shedlock::LIBRARY,
-            LibraryId::Redisson => &redisson::LIBRARY,
-            LibraryId::RedisPy => &redis_py::LIBRARY,
-            LibraryId::NodeRedlock => &node_redlock::LIBRARY,
-            LibraryId::Redsync => &redsync::LIBRARY,
-            LibraryId::Laravel => &laravel::LIBRARY,
-            LibraryId::Curator => &curator::LIBRARY,
-        }
-    }
-
     /// All libraries, in the order in which they are offered.
     pub fn all() -> impl Iterator<Item = &'static Library> {
-        LibraryId::ALL.iter().map(|&id| Library::get(id))
-    }
-
-    /// Its field for a key in a run, if it has one.
-    pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
-        self.fields.iter().find(|field| field.key == key && (field.applies)(params))
-    }
-
-    /// The settings of a run in its syntax.
-    pub fn code(&self, params: &Params) -> String {
-        let fill = |line: &str| {
-            self.fields.iter().try_fold(line.to_string(), |line, field| {
-                let gap = ["{", field.name, "}"].concat();
-                ((field.applies)(params) || !line.contains(&gap))
-                    .then(|| line.replace(&gap, &field.expression(params)))
-            })
-        };
-        let duties =
-            self.duties(params).map(|it| format!("{} Your own code must {it}.", self.comment));
-        duties.chain(self.code.lines().filter_map(fill)).collect::<Vec<String>>().join("\n")
-    }
-
-    /// What the clients of a run do, though no setting makes the library do it.
-    fn duties(&self, params: &Params) -> impl Iterator<Item = String> {
-        let lacks = |key| self.field(key, params).is_none();
-        let renews = params.has_renewals()
-            && (!self.id.params().has_renewals()
-                || params.interval.is_some() && lacks(&schema::INTERVAL));
-        let holds = !params.hold.is_zero() && lacks(&schema::HOLD);
-        let interval = || Duration::from_millis(params.interval_for(params.lease).as_millis());
-        let renewal = renews.then(|| format!("renew the lock every {}", in_units(interval())));
-        renewal
-            .into_iter()
-            .chain(holds.then(|| format!("keep the lock for at least {}", in_units(params.hold))))
-    }
-}
-
-/// A rule by which the library of a service refuses settings.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum BrokenRule {
-    /// client-go: the deadline has to be below the lease.
-    DeadlineAboveLease {
-        /// The deadline of the run.
-        deadline: Duration,
-    },
-    /// client-go: the deadline has to be above the longest time between two tries.
-    DeadlineBelowRetry {
-        /// The deadline of the run.
-        deadline: Duration,
-        /// That time, which is 1.2 times the interval.
-        retry: Duration,
-    },
-    /// ShedLock: the minimum hold must not be above the lease.
-    HoldAboveLease,
-}
-
-/// The rule by which the library of a service would refuse these settings. The model still runs them.
-///
-/// The sources are `NewLeaderElector` of client-go, and `LockConfiguration` of ShedLock.
-pub fn refusal(params: &Params) -> Option<BrokenRule> {
-    let setup = params.setup();
-    let (profile, retry) = (setup.profile(), RecordRules::jitter(setup.renewal_interval()));
-    match setup.renewal_deadline().filter(|_| profile.is_timed_by_waiters()) {
-        Some(deadline) if deadline >= params.lease => {
-            Some(BrokenRule::DeadlineAboveLease { deadline })
-        }
-        Some(deadline) if deadline <= retry => {
-            Some(BrokenRule::DeadlineBelowRetry { deadline, retry })
-        }
-        None if profile.keeps_hold() && params.hold > params.lease => {
-            Some(BrokenRule::HoldAboveLease)
-        }
-        Some(_) | None => None,
+        LibraryId::ALL.iter().map(|id| id.entry())
     }
 }

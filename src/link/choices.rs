@@ -135,12 +135,18 @@ choices! {
     ServiceOption {
         /// ZooKeeper's tick.
         Tick = "tick",
+        /// The longest session that the server grants.
+        MaxSession = "maxsession",
         /// How long a lock is held back after its holder has failed.
         LockDelay = "lockdelay",
         /// How many servers there are.
         Nodes = "nodes",
         /// The delay between two tries.
         Retry = "retry",
+        /// After how many tries a waiter gives up.
+        Tries = "tries",
+        /// Whether the lock is granted only once in each period.
+        Once = "once",
         /// Whether a counter stands in for fencing tokens.
         Token = "token",
         /// Whose key a release deletes.

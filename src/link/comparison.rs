@@ -4,7 +4,7 @@ use super::notice::Notice;
 use super::params::Params;
 use super::reader::Reader;
 use super::schema::value::Value;
-use super::schema::{KEYS, Key};
+use super::schema::{self, KEYS, Key};
 use super::{Query, View};
 
 impl Query {
@@ -26,10 +26,13 @@ impl Query {
     }
 
     /// The keys whose values differ in another query, without those that make no difference to its
-    /// run.
+    /// run. A library that only goes with the service is no difference.
     pub fn differences(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
+        let inherited = Params { library: self.params.library, ..other.params };
+        let has_own_library = inherited.library() != other.params.library();
         KEYS.iter()
             .copied()
+            .filter(move |key| *key != &schema::LIBRARY || has_own_library)
             .filter(|key| (key.get)(self) != (key.get)(other) && (key.matters)(&other.params))
     }
 
@@ -62,7 +65,10 @@ impl Query {
         let mut reader = Reader::new(self.settled());
         for entry in text.split(';').filter(|entry| !entry.is_empty()) {
             let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
-            match KEYS.iter().find(|key| key.name == name && key.is_of_run()) {
+            match KEYS
+                .iter()
+                .find(|key| key.name == name && (key.is_of_run() || **key == &schema::LIBRARY))
+            {
                 Some(key) => reader.read(key, value),
                 None => reader.notices.push(Notice::unknown(name)),
             }

@@ -1,30 +1,13 @@
-//! The client libraries that a link can name, and their defaults.
+//! Reads the entry of a library: its defaults, its client and its rules.
 
-use super::Query;
-use super::params::Params;
-use crate::sim::choice::choices;
+mod field;
+mod snippet;
 
-choices! {
-    /// A library that takes locks.
-    LibraryId {
-        /// The library client-go, controller-runtime.
-        ClientGo = "client-go",
-        /// The library ShedLock (Spring).
-        ShedLock = "shedlock",
-        /// The library Redisson.
-        Redisson = "redisson",
-        /// The library redis-py.
-        RedisPy = "redis-py",
-        /// The library node-redlock.
-        NodeRedlock = "node-redlock",
-        /// The library redsync.
-        Redsync = "redsync",
-        /// The library Laravel scheduler.
-        Laravel = "laravel",
-        /// The library Curator.
-        Curator = "curator",
-    }
-}
+pub use snippet::Snippet;
+
+use super::{Key, Params, Query, Renewal};
+use crate::library::{Field, Lengths, Library, LibraryId, Relation, Rule, When};
+use crate::sim::{ClientRules, Duration};
 
 /// The value of the key `library` for a bare service.
 pub(super) const NONE: &str = "none";
@@ -37,20 +20,97 @@ pub(super) static WORDS: [&str; LibraryId::WORDS.len() + 1] = {
 };
 
 impl LibraryId {
-    /// The run with its service and its defaults. Links rely on these, so they must not change.
+    /// The run with this library and its defaults.
     pub fn params(self) -> Params {
-        let link = match self {
-            LibraryId::ClientGo => {
-                "service=kubernetes&workload=leader&lease=15&interval=2&deadline=10"
-            }
-            LibraryId::ShedLock => "service=shedlock&workload=cron&lease=10m&every=1h",
-            LibraryId::Redisson => "service=redis&lease=30&renew=on",
-            LibraryId::RedisPy => "service=redis&lease=none&retry=100",
-            LibraryId::NodeRedlock => "service=redlock&retry=200",
-            LibraryId::Redsync => "service=redlock&lease=8&retry=200",
-            LibraryId::Laravel => "service=redis&workload=cron&lease=24h&release=naive",
-            LibraryId::Curator => "service=zookeeper&lease=60",
+        let Library { service, defaults, .. } = self.entry();
+        let link = ["service=", service.word(), "&", defaults].concat();
+        Params { library: Some(self), ..Query::parse(&link).0.params }
+    }
+
+    /// The same, with some keys of a link on top.
+    pub fn with(self, keys: &str) -> Params {
+        Query::parse(&["library=", self.word(), "&", keys].concat()).0.params
+    }
+}
+
+impl Library {
+    /// Its field for a key in a run, if it has one.
+    pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
+        self.fields.iter().find(|field| field.key == key.name && field.applies(params))
+    }
+}
+
+impl When {
+    fn holds(self, params: &Params) -> bool {
+        match self {
+            When::Always => true,
+            When::Renewing => params.renewal() != Renewal::Off,
+            When::NotRenewing => params.renewal() == Renewal::Off,
+            When::Leading => params.workload.keeps_lock(),
+            When::NotLeading => !params.workload.keeps_lock(),
+        }
+    }
+}
+
+/// A setting that a library does not accept.
+#[derive(Clone, Copy, Debug)]
+pub struct BrokenRule {
+    /// The library that has the rule.
+    pub library: &'static Library,
+    /// The setting that breaks it.
+    pub field: &'static Field,
+    /// What it demands.
+    pub rule: &'static Rule,
+    /// The value of the setting.
+    pub value: Duration,
+    /// The value of the rule's bound.
+    pub bound: Duration,
+}
+
+impl Params {
+    /// The library of the clients, as long as the run has that library's service.
+    pub fn library(&self) -> Option<&'static Library> {
+        self.library.map(LibraryId::entry).filter(|it| it.service == self.service)
+    }
+
+    pub(super) fn client_rules(&self) -> ClientRules {
+        self.library().map_or(ClientRules::TEXTBOOK, |it| it.client)
+    }
+
+    /// The first rule of the library that these settings break. The model still runs them.
+    ///
+    /// Kubernetes and ShedLock are defined by one library each, so its rules hold for them too.
+    pub fn broken_rule(&self) -> Option<BrokenRule> {
+        let mut candidates = Library::all().filter(|it| it.service == self.service);
+        let only = candidates.next().filter(|_| candidates.next().is_none());
+        let (library, params) = (self.library().or(only)?, self.spelled_out());
+        let lengths = Lengths {
+            lease: params.lease,
+            interval: params.interval.unwrap_or_default(),
+            deadline: params.deadline.unwrap_or_default(),
         };
-        Query::parse(link).0.params
+        library.rules.iter().filter(|rule| rule.when.holds(self)).find_map(|rule| {
+            let field = library.fields.iter().find(|it| it.key == rule.key && it.applies(self))?;
+            let (value, bound) = (field.value(&params)?.length()?, (rule.bound)(lengths));
+            let holds = match rule.relation {
+                Relation::Below => value < bound,
+                Relation::AtMost => value <= bound,
+                Relation::AtLeast => value >= bound,
+                Relation::Above => value > bound,
+            };
+            (!holds).then_some(BrokenRule { library, field, rule, value, bound })
+        })
+    }
+
+    /// The same run with a length in the place of each `auto`, which no library knows.
+    fn spelled_out(&self) -> Params {
+        let profile = self.profile();
+        Params {
+            interval: Some(self.interval_for(profile.granted_lease)),
+            deadline: self.deadline.or(profile.deadline),
+            renew: if self.renewal() == Renewal::Off { Renewal::Off } else { Renewal::On },
+            max_session: self.max_session.or(Some(self.tick * 20)),
+            ..*self
+        }
     }
 }

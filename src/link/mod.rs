@@ -32,7 +32,7 @@ pub use comparison::Chain;
 pub use inquiry::{Ask, Details, Inquiry};
 pub use lengths::parse_seconds;
 pub use lengths::{FIRST_IN_MINUTES, in_units};
-pub use library::LibraryId;
+pub use library::{BrokenRule, Snippet};
 pub use notice::Notice;
 pub use params::Params;
 pub use quiz::{Quiz, Subject};
@@ -42,6 +42,7 @@ pub use schema::{KEYS, Key};
 pub use starts::Starts;
 pub use validity::{Conflict, Problem, policies};
 
+use crate::library::LibraryId;
 use crate::sim::choice::choices;
 use crate::sim::{Duration, Policy, Setup};
 use reader::Reader;
@@ -93,8 +94,6 @@ pub struct View {
     pub exercise: u8,
     /// Whether the answer to that exercise is that it cannot be done.
     pub impossible: bool,
-    /// The library whose defaults the link begins with, and in whose words settings are shown.
-    pub library: Option<LibraryId>,
 }
 
 impl View {
@@ -127,7 +126,6 @@ impl Default for Query {
             present: false,
             exercise: 0,
             impossible: false,
-            library: None,
         };
         Query { params: Params::default(), view }
     }
@@ -187,7 +185,7 @@ impl Query {
             reader.query.params = Params::default().as_custom();
         }
         let Reader { mut query, mut notices, .. } = reader;
-        query.view.library = query.library();
+        query.params.library = query.params.library().map(|it| it.id);
         if let Some(text) = compare {
             let wrong = query.read_other(&text).into_iter();
             notices.extend(wrong.map(|notice| Notice::InCompare(notice.into())));
@@ -205,18 +203,10 @@ impl Query {
         self.params.setup()
     }
 
-    /// The library of the link, as long as the run has that library's service.
-    pub fn library(&self) -> Option<LibraryId> {
-        self.view.library.filter(|library| library.params().service == self.params.service)
-    }
-
     /// The same query, with the settings that its runs really use.
     pub fn settled(&self) -> Query {
         let compare = self.other().map(|other| other.params);
-        Query {
-            params: self.params.settled(),
-            view: View { compare, library: self.library(), ..self.view },
-        }
+        Query { params: self.params.settled(), view: View { compare, ..self.view } }
     }
 
     /// The text of the shortest query that stands for the same, without a question mark. No
@@ -238,7 +228,7 @@ impl Query {
     /// difference.
     fn write(&self, print: fn(&Kind, Value) -> String, lean: bool) -> String {
         let settled = self.settled();
-        let defaults = defaults(settled.view.library);
+        let defaults = defaults(settled.params.library);
         let runs = [Some(settled.params), settled.view.compare];
         let matters = |key: &Key| runs.iter().flatten().any(|params| (key.matters)(params));
         let given = KEYS.iter().filter(|key| !lean || matters(key)).filter_map(|key| {
@@ -259,7 +249,7 @@ impl Query {
 
 /// What the keys that a link leaves out stand for.
 fn defaults(library: Option<LibraryId>) -> Query {
-    library.map(LibraryId::params).unwrap_or_default().into()
+    Params { library: None, ..library.map(LibraryId::params).unwrap_or_default() }.into()
 }
 
 #[cfg(test)]

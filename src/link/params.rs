@@ -5,6 +5,7 @@ use super::choices::{
     Shutdown, TokenSource,
 };
 use super::starts::Starts;
+use crate::library::LibraryId;
 use crate::sim::{
     Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageForm, Policy, Polling, Postgres,
     Ppm, Profile, Redis, Redlock, ReleaseMode, RenewMode, Service, ServiceKind, ShedLock, Unlock,
@@ -15,6 +16,8 @@ use crate::sim::{
 /// it may after another choice. [`Params::setup`] makes a run of them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Params {
+    /// The library of the clients. It counts only with its own service: see [`Params::library`].
+    pub library: Option<LibraryId>,
     /// The lock service.
     pub service: ServiceKind,
     /// What happens in the run.
@@ -55,12 +58,18 @@ pub struct Params {
     pub starts: Starts,
     /// ZooKeeper's tick.
     pub tick: Duration,
+    /// The longest session that ZooKeeper grants. `None`: 20 ticks.
+    pub max_session: Option<Duration>,
     /// How long a lock is held back after its holder has failed. `None`: the default of the service.
     pub lockdelay: Option<Duration>,
-    /// How many servers Redlock has: 3, 5 or 7.
+    /// How many servers Redlock has: 1, 3, 5 or 7.
     pub nodes: u8,
     /// How long a client of Redis or Redlock waits before it asks again, at the least.
     pub retry: Duration,
+    /// After how many tries such a client gives up. `None`: never.
+    pub tries: Option<u32>,
+    /// Whether Redis grants the lock only once in each period of a job.
+    pub once: bool,
     /// Where a single Redis gets a fencing token from.
     pub token: TokenSource,
     /// How a client of a single Redis deletes the key.
@@ -107,6 +116,7 @@ pub struct Params {
 impl Default for Params {
     fn default() -> Params {
         Params {
+            library: None,
             service: ServiceKind::Etcd,
             scenario: Scenario::Pause,
             storage: Policy::Any,
@@ -127,9 +137,12 @@ impl Default for Params {
             job: JobOfA::Same,
             starts: Starts::default(),
             tick: Duration::from_secs(2),
+            max_session: None,
             lockdelay: None,
             nodes: 5,
             retry: Duration::from_millis(200),
+            tries: None,
+            once: false,
             token: TokenSource::None,
             release: ReleaseMode::Safe,
             extend: RenewMode::Safe,
@@ -159,12 +172,16 @@ impl Params {
     /// The lock service with those options that it knows.
     pub(super) fn lock_service(&self) -> Service {
         let Params { lease, release, lockdelay, .. } = *self;
-        let polling = Polling { retry: self.retry, is_unlucky: self.unlucky };
+        let polling = Polling { retry: self.retry, tries: self.tries, is_unlucky: self.unlucky };
         // A transaction keeps its connection, and needs a replica that is never behind.
         let is_transaction = self.storage == Policy::Transaction;
         match self.service {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: self.recheck }),
-            ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper { lease, tick: self.tick }),
+            ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper {
+                lease,
+                tick: self.tick,
+                max_session: self.max_session,
+            }),
             ServiceKind::Redis => Service::Redis(Redis {
                 lease,
                 polling,
@@ -172,6 +189,7 @@ impl Params {
                 release,
                 extend: self.extend,
                 lag: self.replica_lag(),
+                is_once_per_period: self.once,
             }),
             ServiceKind::Redlock => Service::Redlock(Redlock { lease, nodes: self.nodes, polling }),
             ServiceKind::Chubby => Service::Chubby(Chubby { lease, lockdelay }),
@@ -198,13 +216,15 @@ impl Params {
         use ServiceOption::*;
         let options: &[ServiceOption] = match self.service {
             ServiceKind::Etcd => &[Recheck],
-            ServiceKind::ZooKeeper => &[Tick],
-            ServiceKind::Redis => &[Retry, Unlucky, Token, Release, Extend, Restart, Lag],
-            ServiceKind::Redlock => &[Nodes, Retry, Unlucky, Restart],
+            ServiceKind::ZooKeeper => &[Tick, MaxSession],
+            ServiceKind::Redis => {
+                &[Retry, Tries, Once, Unlucky, Token, Release, Extend, Restart, Lag]
+            }
+            ServiceKind::Redlock => &[Nodes, Retry, Tries, Unlucky, Restart],
             ServiceKind::Chubby => &[LockDelay, Sequencer],
             ServiceKind::Kubernetes => &[Release, Unlucky],
             ServiceKind::Postgres => &[Pool, Keepalive],
-            ServiceKind::ShedLock => &[DbTime, Retry, Unlucky, Release, Lag],
+            ServiceKind::ShedLock => &[DbTime, Retry, Tries, Unlucky, Release, Lag],
             ServiceKind::Consul => &[LockDelay],
         };
         options.contains(&option)

@@ -32,10 +32,12 @@ pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
 pub const SLEW: RangeInclusive<Ppm> = RangeInclusive::new(Ppm::new(1), Ppm::new(83_333));
 /// The delay before another try.
 pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
+/// The number of tries, where it is limited. The model runs each of them.
+pub const TRIES: RangeInclusive<u32> = 1..=5_000;
 /// The number of clients.
 pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MOST as u8;
 /// The numbers of servers that Redlock can have; odd, so that a majority is clear.
-pub const NODES: [u8; 3] = [3, 5, 7];
+pub const NODES: [u8; 4] = [1, 3, 5, 7];
 /// The latest start of a fault.
 pub const LATEST: Time = Time::from_micros(LONGEST * 1_000);
 /// The length of a fault.

@@ -80,6 +80,7 @@ impl Params {
             },
             check: params.storage_check(),
             clients: Clients::new(params.clients, |id| params.client(id)),
+            library: params.client_rules(),
             interval,
             deadline,
             releases_at_shutdown: params.releases_at_shutdown(),
@@ -111,6 +112,8 @@ impl Params {
             JobOfA::Works | JobOfA::Renews => self.pause,
         };
         let leads = self.workload.keeps_lock();
+        // A program hears bad news only from its renewals.
+        let program = self.library().filter(|_| self.has_renewals()).map(|it| it.vigilance);
         ClientSetup {
             start: self.start_of(id),
             work: if leads { work.max(LEAST_UPDATE) } else { work },
@@ -129,7 +132,8 @@ impl Params {
                 Vigilance::Library
             } else {
                 Vigilance::None
-            },
+            }
+            .max(program.unwrap_or(Vigilance::None)),
         }
     }
 

@@ -9,9 +9,10 @@ use super::choices::{
     ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
     Shutdown, TokenSource,
 };
-use super::library::LibraryId;
+
 use super::params::Params;
 use super::{Query, ThemeChoice, library, ranges};
+use crate::library::LibraryId;
 use crate::sim::{
     Duration, Failover, FaultKind, LeaseClock, OutageForm, Policy, Ppm, ReleaseMode, RenewMode,
     ServiceKind, Unlock, WorkloadKind,
@@ -76,7 +77,7 @@ const CLIENT_COUNTS: RangeInclusive<u32> =
 const LATEST: Duration = Duration::from_secs(1_000 * 3_600);
 
 /// The words for the numbers of servers that Redlock can have.
-pub(crate) const SERVER_COUNTS: &[&str] = &["3", "5", "7"];
+pub(crate) const SERVER_COUNTS: &[&str] = &["1", "3", "5", "7"];
 
 fn always(_: &Params) -> bool {
     true
@@ -132,8 +133,8 @@ macro_rules! keys {
 keys! {
     EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise.",
         always, view.exercise, number, small_number;
-    LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. It sets the service, the workload and its own defaults. Other keys override these.",
-        always, view.library, |it: Option<LibraryId>| Value::Word(it.map_or(library::NONE, LibraryId::word)),
+    LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these.",
+        always, params.library, |it: Option<LibraryId>| Value::Word(it.map_or(library::NONE, LibraryId::word)),
         |value: Value| value.word().map(LibraryId::from_word);
     SERVICE "service" as "Lock service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);
@@ -196,6 +197,8 @@ keys! {
         always, params.starts, Value::Starts, Value::starts;
     TICK "tick" as "ZooKeeper’s tick": Kind::Seconds(ranges::TICK), "ZooKeeper’s tick, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Length, Value::length;
+    MAX_SESSION "maxsession" as "The longest session": Kind::SecondsOr(ranges::LEASE, AUTO), "The longest session that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
+        |params| params.has_option(ServiceOption::MaxSession), params.max_session, length_or_auto, |value: Value| Some(value.length());
     LOCK_DELAY "lockdelay" as "Lock-delay": Kind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lockdelay, length_or_auto, |value: Value| Some(value.length());
     DB_TIME "dbtime" as "Use the database’s clock": Kind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
@@ -210,8 +213,13 @@ keys! {
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count,
         |value: Value| value.word().and_then(|word| word.parse().ok());
     RETRY "retry" as "Delay between tries": Kind::Millis(ranges::RETRY),
-        "How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random.",
+        "How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random, unless a library has its own rule.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Length, Value::length;
+    TRIES "tries" as "A waiter’s tries": Kind::IntegerOr(ranges::TRIES, ENDLESS), "After how many tries a client of Redis, Redlock or ShedLock gives up. A scheduled job always tries once.",
+        |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
+        |tries: Option<u32>| tries.map_or(Value::Word(ENDLESS), Value::Number), |value: Value| Some(value.number());
+    ONCE "once" as "Redis grants the lock only once in each period": Kind::Switch, "Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it, as Laravel’s `onOneServer()` does.",
+        |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
     TOKEN "token" as "Fencing token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
         |params| params.has_option(ServiceOption::Token), params.token, word(TokenSource::word), from_word(TokenSource::from_word);
     RELEASE "release" as "Giving the lock back": Kind::Choice(ReleaseMode::WORDS), "How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own.",
@@ -258,6 +266,7 @@ keys! {
 }
 
 const NO_EXPIRY: &str = "none";
+const ENDLESS: &str = "endless";
 const AUTO: &str = "auto";
 
 fn length_or_auto(length: Option<Duration>) -> Value {
@@ -349,6 +358,7 @@ fn small_number(value: Value) -> Option<u8> {
 
 fn server_count(nodes: u8) -> Value {
     Value::Word(match nodes {
+        1 => "1",
         3 => "3",
         7 => "7",
         _ => "5",
@@ -363,7 +373,9 @@ pub fn rows() -> Vec<[String; 4]> {
     let row = |key: &&Key| {
         let values = match &key.kind {
             Kind::Choice(words) => code(&words.join("`, `")),
-            Kind::SecondsOr(_, word) => format!("{}, `{word}`", key.kind.range()),
+            Kind::SecondsOr(_, word) | Kind::IntegerOr(_, word) => {
+                format!("{}, `{word}`", key.kind.range())
+            }
             Kind::Switch => "`on`, `off`".into(),
             Kind::Faults | Kind::Starts => "see below".into(),
             Kind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),

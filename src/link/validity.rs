@@ -64,6 +64,7 @@ impl Params {
                 .filter(|it| !params.has_place_for(it))
                 .map(|it| Problem::Absent(*it)),
         );
+        params.library = params.library().map(|it| it.id);
         params.faults = params.faults.filter_map(|_, it| params.has_place_for(&it).then_some(it));
         problems.extend(params.resolve_conflicts().into_iter().map(Problem::Conflict));
         if !params.allows(params.storage) {
@@ -124,7 +125,10 @@ impl Params {
             tick: within(self.tick, ranges::TICK),
             lockdelay: self.lockdelay.map(|it| within(it, ranges::LOCK_DELAY)),
             keepalive: within(self.keepalive, ranges::KEEPALIVE),
-            nodes: within(self.nodes | 1, ranges::NODES[0]..=ranges::NODES[2]),
+            nodes: within(self.nodes | 1, ranges::NODES[0]..=ranges::NODES[3]),
+            tries: self.tries.map(|it| within(it, ranges::TRIES)),
+            max_session: self.max_session.map(|it| within(it, ranges::LEASE)),
+
             retry: within(self.retry, ranges::RETRY),
             slew: within(self.slew, ranges::SLEW),
             lag: within(self.lag, ranges::LAG),

@@ -244,7 +244,7 @@ impl Observer for Judge {
                     client.asked = None;
                     self.outcome.dropped.retain(|dropped| *dropped != id);
                 }
-                EventKind::GaveUp { why: GaveUp::SessionEnded } => self.outcome.dropped.push(id),
+                EventKind::GaveUp { why } if why.was_waiting() => self.outcome.dropped.push(id),
                 _ => {}
             }
         }

@@ -1,7 +1,7 @@
 //! The messages that clients, lock servers and the storage send to each other.
 
 use super::event::{Topic, Write};
-use super::node::{Attempt, ClientId, LockValue, Node, Token, Version};
+use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
 use super::time::Time;
 
 /// A message on its way.
@@ -69,6 +69,7 @@ impl Message {
         match self {
             Message::Request { request, .. } => match request {
                 Request::Acquire(_)
+                | Request::Claim(..)
                 | Request::Confirm(_)
                 | Request::Get
                 | Request::Swap { renews: false, .. } => Topic::Request,
@@ -101,6 +102,8 @@ pub enum Request {
     Renew(LockValue),
     /// To take the lock back, and the place in the queue.
     Release(LockValue),
+    /// For a key, unless a key was granted for this period or a later one.
+    Claim(LockValue, Period),
     /// To read the record.
     Get,
     /// To name the client in the record, if that has not changed.

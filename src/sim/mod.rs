@@ -44,8 +44,8 @@ pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Vers
 pub use outcome::{Ending, Guarantee, Outcome, RunEnd};
 pub use property::{Amount, OutcomeClass, Proof, Property};
 pub use protocol::{
-    Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,
-    RenewMode, SessionRules, Since,
+    AfterFailure, ClientRules, Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol,
+    RecordRules, ReleaseMode, RenewMode, SessionRules, Since,
 };
 pub(crate) use random::SLOWEST_SEED;
 pub use service::{

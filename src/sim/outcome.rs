@@ -62,7 +62,7 @@ pub struct Outcome {
     pub waits: Vec<(ClientId, Duration)>,
     /// Who waits for the lock for ever.
     pub waiting: Vec<ClientId>,
-    /// Who lost its session while it waited for the lock, and gave up.
+    /// Who gave up while it waited for the lock: it lost its session, or had no tries left.
     pub dropped: Vec<ClientId>,
     /// Who had got the lock and was not done when the run was cut short.
     pub unfinished: Vec<ClientId>,

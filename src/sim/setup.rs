@@ -6,7 +6,7 @@ use super::clock::Ppm;
 use super::fault::FaultList;
 use super::node::ClientId;
 use super::outcome::Guarantee;
-use super::protocol::{LockOptions, Protocol, RecordRules, answer_timeout};
+use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, answer_timeout};
 use super::service::{Profile, Service};
 use super::storage::Check;
 use super::time::{Duration, Time};
@@ -24,6 +24,8 @@ pub struct Setup {
     pub check: Check,
     /// How each client behaves.
     pub clients: Clients,
+    /// How their library differs from the textbook client of the service.
+    pub library: ClientRules,
     /// The time between two renewals. `None`: as the usual library of the service does.
     pub interval: Option<Duration>,
     /// How long a holder tries to renew before it gives up, from the start of the first renewal
@@ -155,10 +157,13 @@ impl Setup {
         self.latency + self.jitter
     }
 
-    /// The time between two renewals, as set or as the usual library has it.
+    /// The time between two renewals, as set or as the library has it, with the latest timer.
     pub fn renewal_interval(&self) -> Duration {
         let profile = self.profile();
-        self.interval.unwrap_or_else(|| profile.interval.of(profile.granted_lease))
+        let validity = profile.granted_lease.saturating_sub(profile.drift_allowance());
+        let before_end = self.library.renews_before_end.map(|rest| validity.saturating_sub(rest));
+        let usual = || profile.interval.of(profile.granted_lease);
+        self.interval.or(before_end).unwrap_or_else(usual) + self.library.lateness
     }
 
     /// The deadline for a renewal, as set or as the usual library has it.
@@ -178,6 +183,7 @@ impl Setup {
         let poll = self.workload.period().unwrap_or(interval + RecordRules::jitter(interval));
         // One poll sees the last renewal late, and another one just misses the end of the lease.
         profile.release_delay
+            + self.library.takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
@@ -252,11 +258,16 @@ impl Setup {
             releases_when_cancelled: self.releases_at_shutdown,
             renews: self.clients[id].renewing != Renewing::Never,
             interval: self.renewal_interval(),
-            deadline: self.renewal_deadline(),
+            deadline: self.renewal_deadline().map(|deadline| {
+                // It always waits for the answer to its first try.
+                let least = deadline.min(self.renewal_timeout());
+                deadline.saturating_sub(self.library.gives_up_early).max(least)
+            }),
             request_timeout: RecordRules::request_timeout(
                 self.renewal_deadline().unwrap_or_default(),
             ),
             longest_trip: self.longest_trip(),
+            library: self.library,
         }
     }
 }

@@ -67,16 +67,12 @@ pub fn tried(results: &Results, cases: &[Case]) -> String {
         .iter()
         .filter(|&&service| sections.iter().all(|it| it.service != service))
         .partition(|&&service| clients::services(cases).any(|it| it == service));
-    let what_ran = |service| {
-        let suffix =
-            if service == ServiceKind::ShedLock { "’s rules in our own SQL" } else { "" };
-        format!("{}{suffix}", service_name(service))
-    };
+
     super::render(&Tried {
         usual,
         tally: Tally::of(results.cells.iter().filter(is_in_table)),
         programs: list(&programs),
-        partly_tried: partly_tried.into_iter().map(what_ran).collect(),
+        partly_tried: partly_tried.into_iter().map(|it| service_name(it).into()).collect(),
         untried: untried.into_iter().map(service_name).collect(),
     })
 }

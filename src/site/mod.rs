@@ -48,7 +48,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
         ("first-screen", Owner::new().with(app::first_screen)),
         ("conformance", conformance(&results, &cases)),
         ("tried", tried(&results, &cases)),
-        ("incidents", render(&symptoms::Symptoms)),
+        ("incidents", render(&symptoms::Symptoms { record: &cases })),
         ("embedding", guide()),
     ];
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))

@@ -104,6 +104,8 @@ fn means(means: Means, params: &Params) -> String {
         Means::StopInTime => "stop by the clock when the lease is over".into(),
         Means::NoRenewal => "do not renew, so that the lease limits the work".into(),
         Means::Retry => "let clients begin again".into(),
+        Means::Tries(tries) => format!("let a waiter try {tries} times"),
+        Means::OncePerPeriod => "take the lock only once in each period".into(),
         Means::Period => format!("run it only every {}", seconds(params.every)),
         Means::HealthCheck(client, after) => {
             format!("let a health check kill {client} after {}", seconds(after))

@@ -6,7 +6,7 @@ use super::settings;
 use crate::analysis::Run;
 use crate::analysis::comparison::Difference;
 use crate::link::faults::print_fault;
-use crate::link::{Against, Query, Value, other_check};
+use crate::link::{Against, Query, Value, other_check, schema};
 use crate::sim::{Fault, FaultList, Policy};
 
 /// A name for each of two runs that says in what it differs from the other.
@@ -19,6 +19,12 @@ fn name(this: &Query, that: &Query) -> String {
     let parts = that.differences(this).filter_map(|key| {
         let value = match [(key.get)(this), (key.get)(that)] {
             [Value::Faults(these), Value::Faults(those)] => faults(&these, &those),
+            _ if key == &schema::LIBRARY => {
+                return Some(format!(
+                    "Library: {}",
+                    this.params.library().map_or("none", |it| it.name)
+                ));
+            }
             _ => settings::value(key, this),
         };
         Some([key.label?, ": ", &value].concat())

@@ -10,7 +10,7 @@ use crate::sim::{Duration, OutageForm, Policy, WorkloadKind};
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client of the \
     run takes the lock once: with more clients in a queue, you may need a longer lease. After \
-    a crash, the next client is not busy with a job of its own. Leases are \
+    a crash, the next client keeps asking, and is not busy with a job of its own. Leases are \
     tried in whole seconds. A longer lease can outlast a longer outage, at the price of a \
     longer wait after a crash. Add a safety margin of your own.";
 
@@ -40,10 +40,16 @@ impl LeaseOffer {
     }
 
     fn settings(self) -> Vec<String> {
-        [("lease", Some(self.lease)), ("deadline", self.deadline), ("minimum hold", self.hold)]
-            .iter()
-            .filter_map(|(name, length)| Some(format!("a {name} of {}", unrounded((*length)?))))
-            .collect()
+        [
+            ("lease", Some(self.lease)),
+            ("deadline", self.deadline),
+            ("minimum hold", self.hold),
+            ("maximum session", self.max_session),
+        ]
+        .iter()
+        .filter_map(|(name, length)| Some(format!("a {name} of {}", unrounded((*length)?))))
+        .chain(self.tries.map(|tries| format!("{tries} tries")))
+        .collect()
     }
 }
 
@@ -87,9 +93,17 @@ impl Report {
         self.lease.witness.workload == WorkloadKind::Cron
     }
 
-    /// What the settings of [`Report::code`] achieve.
+    /// What the settings of [`Report::settings`] achieve.
     pub fn code_caption(&self) -> &'static str {
         match (self.is_harm_left(), self.is_scheduled()) {
+            (false, _)
+                if self
+                    .offer()
+                    .zip(self.settings())
+                    .is_some_and(|(offer, it)| offer.lease < it.lease) =>
+            {
+                "These settings fit what you entered. They keep your lease, which has more margin than the shortest one."
+            }
             (false, _) => "These settings fit what you entered.",
             (true, true) => {
                 "These settings only keep the lock during the work. They do not stop the second e-mail."
@@ -145,11 +159,11 @@ impl Report {
         };
         let data = self.about_data();
         let lease = match (&self.fitting, self.with_renewal) {
-            (Some(_), _) if self.advice.is_some_and(|it| it.deadline.is_some()) => {
+            (Some(_), _) if self.advice.is_some_and(|it| it.deadline.is_some())  => {
                 " The lease that fits has a reserve beyond its deadline, so that the holder gives up in time.".into()
             }
             (Some(_), _) => String::new(),
-            (None, _) if !lock.profile().has_lease() => String::new(),
+            (None, _) if !lock.profile().has_lease() || self.is_outage_unknown() => String::new(),
             (None, renewed) => {
                 let longest = seconds(self.lease.witness.profile().granted_lease);
                 let renewed =
@@ -157,7 +171,9 @@ impl Report {
                 format!(" No lease of up to {longest} fits.{}", renewed.unwrap_or_default())
             }
         };
-        let warning = if self.is_worse_for_run {
+        let warning = if !self.stops_in_time() {
+            " With your settings, a leader that is cut off can still lead when the next one begins."
+        } else if self.is_worse_for_run {
             " The run above ends worse with the lease that fits."
         } else if sends && lock.work >= lock.every {
             " Your work takes longer than its period, so some jobs are skipped."

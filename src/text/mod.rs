@@ -11,6 +11,7 @@ pub mod editor;
 mod facts;
 mod faults;
 pub mod labels;
+pub mod library;
 pub mod limits;
 mod log;
 mod moments;

@@ -2,11 +2,11 @@
 //! All other texts use the same names.
 
 use super::names::{exact, instant, policy_name, scenario_name, service_name, workload_name};
-use crate::library::{BrokenRule, refusal};
+
 use crate::link::schema::name;
 use crate::link::{
-    ClockSetting, JobOfA, Key, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
-    Shutdown, TokenSource, Value, faults,
+    ClockSetting, JobOfA, Key, Pool, Query, Renewal, Restart, Scenario, SequencerCheck, Shutdown,
+    TokenSource, Value, faults,
 };
 use crate::sim::{OutageForm, Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind};
 
@@ -54,6 +54,9 @@ pub fn statement(key: &Key, query: &Query) -> String {
         name::DB_TIME => "The lock goes by the database’s clock",
         name::POOL => "PgBouncer pools connections by transaction",
         name::TOKEN => "A counter in Redis gives out fencing tokens",
+        name::RELEASE if params.release == ReleaseMode::Safe => {
+            "A release frees only one’s own lock"
+        }
         name::RELEASE => "A release frees the lock, whoever has it",
         name::EXTEND if params.extend == RenewMode::Blind => {
             "A renewal extends the key, whoever has it"
@@ -68,6 +71,17 @@ pub fn statement(key: &Key, query: &Query) -> String {
         name::INTERVAL => return format!("Renewals are {value} apart"),
         name::DEADLINE => return format!("A holder gives up if a renewal fails for {value}"),
         name::CLIENTS => return format!("There are {value} clients"),
+        name::NODES if params.nodes == 1 => "There is one server",
+        name::TRIES if params.tries.is_none() => "A waiter never gives up",
+        name::TRIES if params.tries == Some(1) => "A waiter tries only once",
+        name::TRIES => return format!("A waiter gives up after {value} tries"),
+        name::LIBRARY => {
+            return format!(
+                "The clients use {}",
+                params.library().map_or("no library", |it| it.name)
+            );
+        }
+        name::MAX_SESSION => return format!("ZooKeeper grants sessions of up to {value}"),
         name::NODES => return format!("There are {value} servers"),
         name::LATENCY => return format!("A message takes {value}"),
         name::JITTER => return format!("A message can take up to {value} longer"),
@@ -161,23 +175,6 @@ fn lease(query: &Query) -> String {
             format!("{asked}, of which {} makes {granted}", service_name(query.params.service))
         }
     }
-}
-
-/// Why the library of a service would refuse these settings, if it would.
-pub fn why_refused(params: &Params) -> Option<String> {
-    let (lease, hold) = (exact(params.lease), params.hold);
-    Some(match refusal(params)? {
-        BrokenRule::DeadlineAboveLease { deadline } => format!(
-            "client-go refuses deadline={deadline}: RenewDeadline must be below LeaseDuration, {lease}."
-        ),
-        BrokenRule::DeadlineBelowRetry { deadline, retry } => format!(
-            "client-go refuses deadline={deadline}: RenewDeadline must be above 1.2 times RetryPeriod, {}.",
-            exact(retry)
-        ),
-        BrokenRule::HoldAboveLease => format!(
-            "ShedLock refuses hold={hold}: lockAtLeastFor must not be above lockAtMostFor, {lease}."
-        ),
-    })
 }
 
 #[cfg(test)]

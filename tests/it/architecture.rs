@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 /// use each other.
 const PARTS: [(&str, &[&str]); 12] = [
     ("sim", &[]),
-    ("link", &["sim"]),
-    ("conformance", &["sim", "link"]),
-    ("library", &["sim", "link"]),
+    ("library", &["sim"]),
+    ("link", &["sim", "library"]),
     ("analysis", &["sim", "link", "library"]),
+    ("conformance", &["sim", "link", "library", "analysis"]),
     ("text", &["sim", "link", "library", "analysis"]),
     ("picture", &["sim", "link", "analysis", "text"]),
     ("course", &["sim", "link", "analysis", "text"]),

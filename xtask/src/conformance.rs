@@ -10,7 +10,7 @@ use crate::packages::{self, Missing, Package};
 use crate::step::step;
 use crate::{cache, check, tools};
 
-/// The Python packages of the snippets and of the real clients.
+/// The Python packages of the snippets.
 const REQUIREMENTS: &str = "tests/snippets/requirements.txt";
 
 const LOCK_SERVICES: [Package; 4] = [
@@ -42,11 +42,13 @@ const FOR_CLIENTS: &[Package] = &[
     ("postgresql", "/usr/lib/postgresql"),
     ("pgbouncer", "/usr/sbin/pgbouncer"),
     ("openssl", "openssl"),
-    ("python3-pip", "pip3"),
+    ("python3-pip", "/usr/bin/pip3"),
+    ("default-jdk-headless", "javac"),
+    ("maven", "mvn"),
 ];
 
-/// The services whose clients need only seconds for a run, and nothing from conda-forge.
-const QUICK_CLIENTS: [&str; 4] = ["postgres", "shedlock", "redis", "zookeeper"];
+/// A client in each language but Go. They need nothing from conda-forge.
+const QUICK_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedlock", "curator"];
 
 fn require_harness(sh: &Shell) -> Result<()> {
     ensure!(
@@ -66,8 +68,8 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
         && !rest.iter().any(|it| it == "--help" || it == "-h")
     {
         packages::require(sh, FOR_CLIENTS)?;
-        harness = harness.env("PYTHONPATH", tools::python_packages(sh, REQUIREMENTS)?);
-        if conda_programs(rest).any(|program| which(program).is_err()) {
+        tools::require_npm(sh)?;
+        if needs_conda(rest) && ["kube-apiserver", "consul"].iter().any(|it| which(it).is_err()) {
             harness =
                 harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
         }
@@ -75,17 +77,14 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     step("Real lock services", || Ok(harness.run()?))
 }
 
-/// The programs from conda-forge that `clients` needs with these arguments.
-fn conda_programs(arguments: &[String]) -> impl Iterator<Item = &str> {
-    let wants_all = arguments.iter().all(|it| it.starts_with('-'));
-    [
-        ("kubernetes", "kube-apiserver"),
-        ("kubernetes", "kube-controller-manager"),
-        ("consul", "consul"),
-    ]
-    .into_iter()
-    .filter(move |(service, _)| wants_all || arguments.iter().any(|it| it == service))
-    .map(|(_, program)| program)
+/// Whether `clients` may need Kubernetes or Consul with these arguments.
+fn needs_conda(arguments: &[String]) -> bool {
+    let mut names = arguments
+        .iter()
+        .take_while(|it| *it != "--only")
+        .filter(|it| !it.starts_with('-'))
+        .peekable();
+    names.peek().is_none() || names.any(|it| ["client-go", "consul"].contains(&it.as_str()))
 }
 
 /// The folder with Kubernetes and Consul. Debian 12 has neither.
@@ -96,8 +95,8 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
             which("micromamba").is_ok(),
             Missing(format!(
                 "Kubernetes and Consul are missing. Install micromamba, which needs no root \
-                 (https://mamba.readthedocs.io), or put kube-apiserver, kube-controller-manager and \
-                 consul on the PATH. To leave them out: `cargo xtask conformance clients {}`",
+                 (https://mamba.readthedocs.io), or put kube-apiserver and consul on the PATH. To leave \
+                 them out, name other clients: `cargo xtask conformance clients {}`",
                 QUICK_CLIENTS.join(" ")
             ))
         );
@@ -136,8 +135,7 @@ mod tests {
 
     #[test]
     fn only_kubernetes_and_consul_need_conda() {
-        assert_eq!(conda_programs(&QUICK_CLIENTS.map(String::from)).count(), 0);
-        assert_eq!(conda_programs(&["consul".into()]).collect::<Vec<_>>(), ["consul"]);
-        assert_eq!(conda_programs(&["--sample".into()]).count(), 3);
+        assert!(!needs_conda(&QUICK_CLIENTS.map(String::from)));
+        assert!(needs_conda(&["consul".into()]) && needs_conda(&["--sample".into()]));
     }
 }

@@ -97,13 +97,19 @@ pub fn npm_program(sh: &Shell, name: &str) -> Result<PathBuf> {
     which_in(name, Some(&folder), &folder).with_context(|| format!("npm did not install {name}"))
 }
 
-/// Installs the npm packages of a folder, unless they match its lock file.
-pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
+/// The path of npm, if Node.js is new enough.
+pub fn require_npm(sh: &Shell) -> Result<PathBuf> {
     let node = cmd!(sh, "node --version").quiet().ignore_stderr().read();
     let major = node.ok().and_then(|node| version::major(node.trim_start_matches('v')));
     let npm = which("npm").ok().filter(|_| major >= Some(OLDEST_NODE)).ok_or_else(|| {
         Missing(format!("install Node.js {OLDEST_NODE} or later, with npm: https://nodejs.org"))
     })?;
+    Ok(npm)
+}
+
+/// Installs the npm packages of a folder, unless they match its lock file.
+pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
+    let npm = require_npm(sh)?;
     let _folder = sh.push_dir(folder);
     let changed = |file| sh.current_dir().join(file).metadata().and_then(|it| it.modified()).ok();
     // npm writes the first of these files at the end of an installation.

@@ -156,9 +156,9 @@ impl Stage {
         for client in params.setup().client_ids() {
             let mut proxies = Vec::new();
             for &address in &addresses {
-                proxies.push(Proxy::open(sandbox.ip(), address, latency).await?);
+                proxies.push(Proxy::open(sandbox.address(), address, latency).await?);
             }
-            let to_storage = Proxy::open(sandbox.ip(), storage.address(), latency).await?;
+            let to_storage = Proxy::open(sandbox.address(), storage.address(), latency).await?;
             let job = params.setup().clients[client];
             let config = ClientConfig {
                 service,

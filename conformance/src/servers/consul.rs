@@ -19,7 +19,7 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Program, SocketAddr)> {
         .arg(format!("-server-port={}", sandbox.address().port()))
         .arg(format!("-serf-lan-port={}", sandbox.address().port()));
     let mut program = Program::start(
-        &mut command,
+        command,
         Package::CondaForge("consul"),
         &sandbox.folder("consul")?.join("log"),
     )?;

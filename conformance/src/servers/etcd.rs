@@ -45,7 +45,7 @@ impl Etcd {
                 .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
                 .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
                 .args(["--initial-cluster", &cluster.join(",")]);
-            programs.push(Program::start(&mut command, PACKAGE, &folder.join("log"))?);
+            programs.push(Program::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
         let leader = until_it_works(&mut programs, || leader(&addresses)).await?;
@@ -66,6 +66,11 @@ impl Etcd {
         let followers =
             self.members.iter().enumerate().filter(|&(place, _)| alone || place != self.leader);
         followers.map(|(_, member)| member.address).collect()
+    }
+
+    /// Their processes.
+    pub fn programs(&mut self) -> Vec<&mut Program> {
+        self.members.iter_mut().map(|member| &mut member.program).collect()
     }
 
     /// Ends the leader.

@@ -32,11 +32,8 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
         .arg("--endpoint-reconciler-type=none")
         .args(["--cert-dir=.", "--token-auth-file=tokens", "--service-account-issuer=test"])
         .args(["--service-account-key-file=key", "--service-account-signing-key-file=key"]);
-    let mut program = Program::start(
-        &mut command,
-        Package::CondaForge("kubernetes-server"),
-        &folder.join("log"),
-    )?;
+    let mut program =
+        Program::start(command, Package::CondaForge("kubernetes-server"), &folder.join("log"))?;
     until_it_listens(&mut program, address).await?;
     Ok((Kubernetes { _api_server: program, _etcd: etcd }, address))
 }

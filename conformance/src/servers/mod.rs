@@ -19,9 +19,11 @@ use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
 use crate::sandbox::Sandbox;
+use crate::time::real;
 use clock::Clock;
 use lock_simulator::link::{Params, Scenario};
-use program::{Package, Program};
+use program::Package;
+pub use program::Program;
 
 /// How long a server may take to answer for the first time.
 pub const START: Duration = Duration::from_secs(60);
@@ -52,6 +54,8 @@ pub struct Needs {
     servers: u8,
     /// The length of ZooKeeper's tick.
     tick: Duration,
+    /// The longest session that it grants, if that is set.
+    max_session: Option<Duration>,
     /// How far the replica is behind. If it is not given, it hears nothing once the run begins.
     lag: Option<Duration>,
     /// Whether a clock is to be set.
@@ -82,13 +86,20 @@ impl Needs {
             | ServiceKind::ShedLock
             | ServiceKind::Consul => params.setup().servers(),
         };
-        let tick = crate::time::real(params.tick);
+        let (tick, max_session) = (real(params.tick), params.max_session.map(real));
         // In that scenario the replica must not know of the lock, however busy the machine is.
-        let lag = (params.scenario != Scenario::Failover).then(|| crate::time::real(params.lag));
+        let lag = (params.scenario != Scenario::Failover).then(|| real(params.lag));
         // Each run has a lock with another name, so several runs can share servers to which nothing
         // happens.
         let alone = fails_over || clock || restarts || has_outage;
-        Needs { service: params.service, servers, tick, lag, clock, alone }
+        Needs { service: params.service, servers, tick, max_session, lag, clock, alone }
+    }
+
+    /// The same without a cluster: one server, those of Redlock, or Redis with a replica that is so far
+    /// behind.
+    pub fn without_cluster(params: &Params, lag: Option<Duration>) -> Needs {
+        let servers = if lag.is_some() { 2 } else { params.setup().servers() };
+        Needs { servers, lag, ..Needs::of(params) }
     }
 
     /// Whether servers with these needs can serve several runs at once.
@@ -124,7 +135,14 @@ impl Servers {
                 ServiceKind::ZooKeeper => {
                     let tick = needs.tick;
                     Servers::ZooKeeper(
-                        zookeeper::ZooKeeper::start(sandbox, count, tick, needs.clock).await?,
+                        zookeeper::ZooKeeper::start(
+                            sandbox,
+                            count,
+                            tick,
+                            needs.max_session,
+                            needs.clock,
+                        )
+                        .await?,
                     )
                 }
                 ServiceKind::Redis if count == 2 => {
@@ -154,6 +172,15 @@ impl Servers {
             Servers::Etcd(etcd) => etcd.addresses(),
             Servers::ZooKeeper(zookeeper) => zookeeper.addresses(),
             Servers::Redis(redis) => redis.addresses(),
+        }
+    }
+
+    /// Their processes.
+    pub fn programs(&mut self) -> Vec<&mut Program> {
+        match self {
+            Servers::Etcd(etcd) => etcd.programs(),
+            Servers::ZooKeeper(zookeeper) => zookeeper.programs(),
+            Servers::Redis(redis) => redis.programs(),
         }
     }
 
@@ -334,10 +361,14 @@ async fn until_it_listens(program: &mut Program, address: SocketAddr) -> Result<
 }
 
 /// Runs a command to its end. An error has what the command said.
-async fn complete(command: &mut Command) -> Result<()> {
+pub async fn complete(command: &mut Command) -> Result<()> {
     let name = command.as_std().get_program().display().to_string();
     let output = command.output().await.with_context(|| format!("{name} cannot be started"))?;
-    ensure!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&output.stderr));
+    ensure!(
+        output.status.success(),
+        "{name}: {}",
+        String::from_utf8_lossy(&[output.stdout, output.stderr].concat())
+    );
     Ok(())
 }
 

@@ -1,20 +1,17 @@
 //! Real servers of PostgreSQL, and PgBouncer.
 
-use std::ffi::OsStr;
 use std::fs;
 use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use anyhow::{Context as _, Result};
 use lock_simulator::sim::ClientId;
-use rustix::process::{Signal, geteuid, kill_process};
-use tokio::process::Command;
+use rustix::process::{Signal, kill_process};
 
 use super::{Package, Program, complete, until_it_listens, until_it_works};
 use crate::sandbox::Sandbox;
 
-const TABLES: &str = "CREATE TABLE writes (key text UNIQUE);
-    CREATE TABLE shedlock (name text PRIMARY KEY, lock_until float8, locked_at float8, locked_by text)";
+const TABLE: &str = "CREATE TABLE writes (client text)";
 
 /// A primary, perhaps with a standby or behind PgBouncer.
 pub struct Postgres {
@@ -30,20 +27,20 @@ struct Server {
 }
 
 impl Postgres {
-    /// Starts a primary with the tables that the clients need.
+    /// Starts a primary with the table that our own script writes to.
     pub async fn start(sandbox: &Sandbox) -> Result<Postgres> {
         let folder = sandbox.folder("postgres")?;
         let options = ["data", "--auth=trust", "--no-sync", "--no-locale", "--username=postgres"];
-        complete(unprivileged(sandbox, tool("initdb")?, &folder)?.args(options)).await?;
+        complete(sandbox.unprivileged(tool("initdb")?, &folder)?.args(options)).await?;
         let primary = Server::start(sandbox, folder).await?;
-        execute(sandbox, primary.address, TABLES).await?;
+        execute(sandbox, primary.address, TABLE).await?;
         Ok(Postgres { primary, standby: None, pool: None })
     }
 
     /// Adds a standby with streaming replication.
     pub async fn add_standby(&mut self, sandbox: &Sandbox) -> Result<()> {
         let folder = sandbox.folder("standby")?;
-        let mut copy = unprivileged(sandbox, tool("pg_basebackup")?, &folder)?;
+        let mut copy = sandbox.unprivileged(tool("pg_basebackup")?, &folder)?;
         copy.args(["--pgdata=data", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]);
         complete(copy.args(["--dbname", &url(self.primary.address)])).await?;
         self.standby = Some(Server::start(sandbox, folder).await?);
@@ -61,12 +58,10 @@ impl Postgres {
             address.port(),
         );
         fs::write(folder.join("pool.ini"), settings)?;
-        let mut command = unprivileged(sandbox, "/usr/sbin/pgbouncer", &folder)?;
-        let mut program = Program::start(
-            command.arg("pool.ini"),
-            Package::Debian("pgbouncer"),
-            &folder.join("log"),
-        )?;
+        let mut command = sandbox.unprivileged("/usr/sbin/pgbouncer", &folder)?;
+        command.arg("pool.ini");
+        let mut program =
+            Program::start(command, Package::Debian("pgbouncer"), &folder.join("log"))?;
         until_it_listens(&mut program, address).await?;
         self.pool = Some(Server { address, folder, program });
         Ok(())
@@ -104,7 +99,7 @@ impl Postgres {
 impl Server {
     async fn start(sandbox: &Sandbox, folder: PathBuf) -> Result<Server> {
         let address = sandbox.address();
-        let mut command = unprivileged(sandbox, tool("postgres")?, &folder)?;
+        let mut command = sandbox.unprivileged(tool("postgres")?, &folder)?;
         command.args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"]).args([
             "-h",
             &address.ip().to_string(),
@@ -112,7 +107,7 @@ impl Server {
             &address.port().to_string(),
         ]);
         let mut program =
-            Program::start(&mut command, Package::Debian("postgresql"), &folder.join("log"))?;
+            Program::start(command, Package::Debian("postgresql"), &folder.join("log"))?;
         until_it_works([&mut program], || execute(sandbox, address, "SELECT")).await?;
         Ok(Server { address, folder, program })
     }
@@ -138,16 +133,4 @@ fn tool(name: &str) -> Result<PathBuf> {
     let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let found = releases.map(|it| it.path().join("bin").join(name)).filter(|it| it.exists()).max();
     found.context("PostgreSQL is not installed (on Debian: `apt-get install postgresql`)")
-}
-
-/// A command that works in `folder`. PostgreSQL and PgBouncer refuse to run as root.
-fn unprivileged(sandbox: &Sandbox, program: impl AsRef<OsStr>, folder: &Path) -> Result<Command> {
-    const NOBODY: u32 = 65_534;
-    let mut command = sandbox.command(program);
-    command.current_dir(folder);
-    if geteuid().is_root() {
-        std::os::unix::fs::chown(folder, Some(NOBODY), Some(NOBODY))?;
-        command.uid(NOBODY).gid(NOBODY);
-    }
-    Ok(command)
 }

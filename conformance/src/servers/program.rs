@@ -29,13 +29,15 @@ impl fmt::Display for Package {
 pub struct Program {
     child: Child,
     pid: Pid,
+    command: Command,
+    package: Package,
     name: String,
     log: PathBuf,
 }
 
 impl Program {
     /// Starts a program that is in this package. Its output goes into the file `log`.
-    pub fn start(command: &mut Command, package: Package, log: &Path) -> Result<Program> {
+    pub fn start(mut command: Command, package: Package, log: &Path) -> Result<Program> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
         let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
         let child = command
@@ -46,7 +48,15 @@ impl Program {
             .with_context(|| format!("{name} cannot be started; install it ({package})"))?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));
         let pid = pid.with_context(|| format!("{name} ended at once"))?;
-        Ok(Program { child, pid, name, log: log.to_owned() })
+        Ok(Program { child, pid, command, package, name, log: log.to_owned() })
+    }
+
+    /// Starts it again after it was killed. It needs a while before it answers.
+    pub async fn restart(&mut self) -> Result<()> {
+        self.gone().await?;
+        let command = std::mem::replace(&mut self.command, Command::new(&self.name));
+        *self = Program::start(command, self.package, &self.log)?;
+        Ok(())
     }
 
     /// The process's number.

@@ -1,7 +1,7 @@
 //! Real servers of Redis.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
+
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
@@ -25,7 +25,7 @@ pub struct Redis {
 struct Server {
     address: SocketAddr,
     program: Program,
-    start: Start,
+
     clock: Option<Clock>,
 }
 
@@ -33,12 +33,6 @@ struct Replica {
     server: Server,
     /// The way by which it hears of what the primary does.
     replication: Proxy,
-}
-
-/// How a server is started, for the first time or again.
-struct Start {
-    command: tokio::process::Command,
-    log: PathBuf,
 }
 
 impl Server {
@@ -52,14 +46,13 @@ impl Server {
             .args(arguments)
             .arg("--dir")
             .arg(&folder);
-        let mut start = Start { command, log: folder.join("log") };
-        let mut program = Program::start(&mut start.command, PACKAGE, &start.log)?;
+        let mut program = Program::start(command, PACKAGE, &folder.join("log"))?;
         until_it_works([&mut program], || connect(address)).await?;
         let clock = match clock {
             true => Some(Clock::of(program.pid()).await?),
             false => None,
         };
-        Ok(Server { address, program, start, clock })
+        Ok(Server { address, program, clock })
     }
 }
 
@@ -83,7 +76,7 @@ impl Redis {
     pub async fn start_with_replica(sandbox: &Sandbox, lag: Option<Duration>) -> Result<Redis> {
         let primary = Server::start(sandbox, false, &[]).await?;
         let way = lag.unwrap_or_default();
-        let replication = Proxy::open(sandbox.ip(), primary.address, way).await?;
+        let replication = Proxy::open(sandbox.address(), primary.address, way).await?;
         let to = replication.address();
         let arguments = ["--replicaof".into(), to.ip().to_string(), to.port().to_string()];
         let mut server = Server::start(sandbox, false, &arguments).await?;
@@ -106,6 +99,16 @@ impl Redis {
     /// Where clients connect to.
     pub fn addresses(&self) -> Vec<SocketAddr> {
         self.servers.iter().map(|server| server.address).collect()
+    }
+
+    /// Their processes, without that of a replica.
+    pub fn programs(&mut self) -> Vec<&mut Program> {
+        self.servers.iter_mut().map(|server| &mut server.program).collect()
+    }
+
+    /// The address of the replica, and its way to the primary.
+    pub fn replica(&self) -> Option<(SocketAddr, &Proxy)> {
+        self.replica.as_ref().map(|it| (it.server.address, &it.replication))
     }
 
     /// Ends the primary, and makes its replica the new one. Returns the address of that.
@@ -134,8 +137,7 @@ impl Redis {
     /// Restarts a server that has ended, at the same address.
     pub async fn restart(&mut self, index: usize) -> Result<()> {
         let server = self.servers.get_mut(index).context("there is no such server")?;
-        server.program.gone().await?;
-        server.program = Program::start(&mut server.start.command, PACKAGE, &server.start.log)?;
+        server.program.restart().await?;
         let address = server.address;
         let back = until_it_works([&mut server.program], || connect(address));
         timeout(Duration::from_secs(5), back).await.context("Redis does not come back")??;

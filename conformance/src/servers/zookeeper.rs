@@ -40,6 +40,7 @@ impl ZooKeeper {
         sandbox: &Sandbox,
         count: usize,
         tick: Duration,
+        max_session: Option<Duration>,
         clock: bool,
     ) -> Result<ZooKeeper> {
         ensure!(
@@ -59,11 +60,12 @@ impl ZooKeeper {
             let settings = format!(
                 "tickTime={}\ninitLimit=20\nsyncLimit=10\ndataDir={}\nclientPort={}\n\
                  clientPortAddress={}\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n\
-                 maxClientCnxns=0\n{ensemble}",
+                 maxClientCnxns=0\nmaxSessionTimeout={}\n{ensemble}",
                 tick.as_millis(),
                 folder.display(),
                 address.port(),
                 address.ip(),
+                max_session.unwrap_or(tick * 20).as_millis(),
             );
             let file = folder.join("zoo.cfg");
             fs::write(&file, settings)?;
@@ -74,7 +76,7 @@ impl ZooKeeper {
                 .args(["-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.forceSync=no"])
                 .args(["-cp", PROGRAM, "org.apache.zookeeper.server.quorum.QuorumPeerMain"])
                 .arg(&file);
-            programs.push(Program::start(&mut command, PACKAGE, &folder.join("log"))?);
+            programs.push(Program::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
         let leader = until_it_works(&mut programs, || leader(&addresses)).await?;
@@ -97,6 +99,11 @@ impl ZooKeeper {
         let followers =
             self.servers.iter().enumerate().filter(|&(place, _)| alone || place != self.leader);
         followers.map(|(_, server)| server.address).collect()
+    }
+
+    /// Their processes.
+    pub fn programs(&mut self) -> Vec<&mut Program> {
+        self.servers.iter_mut().map(|server| &mut server.program).collect()
     }
 
     /// Ends the leader.
@@ -176,7 +183,7 @@ impl Witness {
 
 /// The installed release, for which a server has to be asked.
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
-    let servers = ZooKeeper::start(sandbox, 1, Duration::from_secs(2), false).await?;
+    let servers = ZooKeeper::start(sandbox, 1, Duration::from_secs(2), None, false).await?;
     let address = servers.addresses()[0];
     let status = status(address).await?;
     let version = status.lines().find_map(|line| line.strip_prefix("Zookeeper version: "));

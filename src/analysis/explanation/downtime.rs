@@ -1,7 +1,8 @@
 //! For how long nobody worked, and why that long. Like all causes, these are found by running again.
 
+use crate::analysis::diagnosis::{Cause, without};
 use crate::analysis::run::{NEVER, Run};
-use crate::sim::{ClientId, Duration, Ended, Fault, Setup, WhatIf, World};
+use crate::sim::{ClientId, Duration, Ended, Fault, WhatIf, World};
 
 /// The longest time in a run in which a live client wanted to work, and nobody did.
 #[derive(Clone, PartialEq, Debug)]
@@ -74,9 +75,8 @@ impl Downtime {
             Holdup::Hold | Holdup::Polling => true,
         };
         let matters = |saved: Duration| saved * 20 > length && saved >= LEAST_COST;
-        let is_to_blame = |(place, _): &(usize, &Fault)| {
-            let faults = setup.faults.filter_map(|other, it| (other != *place).then_some(it));
-            let world = World::new(Setup { faults, ..setup });
+        let is_to_blame = |fault: &Fault| {
+            let world = World::new(without(&run.params, &[Cause::Fault(*fault)]).setup());
             let onset = span.from + length.min(LEAST_COST);
             let has_begun_it = world.clone().idle_between(span.from, onset).is_zero();
             // Any fault can change what a waiter draws, so a small saving proves nothing.
@@ -96,13 +96,7 @@ impl Downtime {
 
         Some(Downtime {
             length,
-            faults: setup
-                .faults
-                .iter()
-                .enumerate()
-                .filter(is_to_blame)
-                .map(|(_, it)| *it)
-                .collect(),
+            faults: setup.faults.iter().copied().filter(is_to_blame).collect(),
             holder: turn.map(|turn| turn.client),
             predecessor: run
                 .tries()

@@ -78,33 +78,16 @@ impl Holder {
             // One that checks before each of them sees every lapse of its lease.
             run.abort_on_lease_loss |= run.setup().clients[A].checks_lease;
         }
-        // The renewals during a minimum hold are those of longer work.
-        if run.renewal() == Renewal::On && !profile.keeps_hold() && !run.hold.is_zero() {
-            let longer = |work: Duration| (work + run.hold).min(*ranges::WORK.end());
-            let pause = if run.is_pause_work() { longer(run.pause) } else { run.pause };
-            run = Params { work: longer(run.work), pause, hold: Duration::ZERO, ..run };
-        }
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.
         if profile.is_random && has_queue {
             run.seed = SLOWEST_SEED;
         }
         let others = (run.job != JobOfA::Same).then_some(Params { job: JobOfA::Same, ..run });
-        let mut runs = Vec::new();
-        for run in [run].into_iter().chain(others) {
-            runs.extend(worst_offsets(Params { clients: 2, ..run }, disruption));
-            // A wait uses up a part of the session's lease, but no more than long work does.
-            if has_queue && !run.workload.is_scheduled() && run.work < profile.granted_lease {
-                let at_once = run
-                    .setup()
-                    .client_ids()
-                    .fold(run.starts, |starts, id| starts.with(id, Duration::ZERO));
-                runs.extend(worst_offsets(
-                    Params { starts: at_once.with(A, MICROSECOND), ..run },
-                    disruption,
-                ));
-            }
-        }
+        let jobs = [run].into_iter().chain(others);
+        let turns = jobs.flat_map(|run| hold_as_work(run).into_iter().chain([run]));
+        let places = turns.flat_map(|run| places_in_queue(run, has_queue));
+        let mut runs: Vec<Params> = places.flat_map(|run| worst_offsets(run, disruption)).collect();
         runs.dedup();
         // Jitter can also move a write that stops the renewals to just before the next one.
         let is_blocked =
@@ -113,10 +96,12 @@ impl Holder {
         // A lease that began sooner can end just before the last try in an outage.
         let may_miss_try = disruption.is_outage() && !lock.jitter.is_zero();
         let last_try = if may_miss_try { run.setup().renewal_timeout() } else { Duration::ZERO };
+        let outlives_connection =
+            !(run.setup().library.suspends_leader && run.workload.keeps_lock());
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
-            Protocol::Sessions(rules) if disruption.is_outage() => {
-                rules.connection.longest_reconnect()
+            Protocol::Sessions(rules) if disruption.is_outage() && outlives_connection => {
+                rules.connection.longest_reconnect() + run.setup().library.reconnect_delay
             }
             Protocol::Sessions(_)
             | Protocol::Keys(_)
@@ -255,6 +240,32 @@ impl Holder {
         }
         monitor.is_kept.unwrap_or_else(|| monitor.renewals >= 2 || world.now() >= at + length)
     }
+}
+
+/// The run with longer work in the place of its minimum hold, if the renewals of both are the same.
+fn hold_as_work(run: Params) -> Option<Params> {
+    let longer = |work: Duration| (work + run.hold).min(*ranges::WORK.end());
+    let pause = if run.is_pause_work() { longer(run.pause) } else { run.pause };
+    (run.renewal() == Renewal::On && !run.profile().keeps_hold() && !run.hold.is_zero())
+        .then(|| Params { work: longer(run.work), pause, hold: Duration::ZERO, ..run })
+}
+
+/// The run with A first, and with A behind one or more of the others.
+fn places_in_queue(run: Params, has_queue: bool) -> impl Iterator<Item = Params> {
+    // A wait uses up a part of the session's lease, but no more than long work does. It also moves a
+    // look at the lease against the renewals.
+    let is_short = run.work < run.profile().granted_lease;
+    let matters = has_queue
+        && !run.workload.is_scheduled()
+        && (is_short || run.setup().clients[A].checks_lease && !run.workload.keeps_lock());
+    let at_once =
+        run.setup().client_ids().fold(run.starts, |starts, id| starts.with(id, Duration::ZERO));
+    let behind = (2..=run.clients).filter(move |_| matters).map(move |clients| Params {
+        clients,
+        starts: at_once.with(A, MICROSECOND),
+        ..run
+    });
+    [Params { clients: 2, ..run }].into_iter().chain(behind)
 }
 
 /// Whether each holder releases only after its lease, and then frees the lock of the next one.

@@ -9,15 +9,15 @@ mod loss;
 mod takeover;
 
 pub use advice::LeaseOffer;
+pub(super) use advice::more_tries;
 pub use loss::Loss;
 
-use crate::library::{Library, refusal};
 use crate::link::{Params, Renewal, Scenario, ServiceOption, Starts, ranges};
 use crate::sim::{
     Anchor, ClientId, Duration, EventKind, Fault, FaultList, Guarantee, OutageForm, Outcome,
     Protocol, ReleaseMode, Start, Time, World,
 };
-use advice::Demand;
+use advice::{Demand, stops_in_time};
 use holder::{Disruption, Holder};
 
 const A: ClientId = ClientId::A;
@@ -97,8 +97,6 @@ pub struct Report {
     may_shorten: bool,
     /// The reader's settings.
     lock: Params,
-    /// The reader's library.
-    pub library: Option<&'static Library>,
 }
 
 impl Report {
@@ -112,10 +110,10 @@ impl Report {
 
     fn harmless_advice(&self) -> Option<LeaseOffer> {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
-        let is_refused = refusal(&self.lock).is_some();
+
         let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
         let keeps_lease =
-            !self.may_shorten || runs_twice || self.is_harm_left() && self.library.is_none();
+            !self.may_shorten || runs_twice || self.is_harm_left() && self.lock.library.is_none();
         if keeps_lease && let Some(kept) = self.with_own_lease(advice) {
             return Some(kept);
         }
@@ -128,29 +126,44 @@ impl Report {
         let least = run.hold.max(run.interval_for(run.lease) + run.deadline.unwrap_or_default());
         let has_reason = !run.workload.keeps_lock()
             || self.outage.is_some()
-            || is_refused
+            || !self.is_sound()
             || !self.is_met_by(&self.own)
             || !self.freeze.is_zero() && advice.deadline.is_none();
         (advice.lease >= self.own.lease || advice.lease >= least && has_reason).then_some(advice)
     }
 
-    /// Settings that fit, in the syntax of the reader's library. A lease that fits already stays,
-    /// with the reader's safety margin.
-    pub fn code(&self) -> Option<String> {
+    /// Settings that fit, to be printed for the reader's library. A lease that fits already stays, with
+    /// the reader's safety margin.
+    pub fn settings(&self) -> Option<Params> {
         let advice = self.harmless_advice()?;
-        Some(self.library?.code(&self.with_own_lease(advice).unwrap_or(advice).applied(self.lock)))
+        Some(self.with_own_lease(advice).unwrap_or(advice).applied(self.lock))
+    }
+
+    /// Whether the reader's settings go together, whatever they have to survive.
+    pub fn is_sound(&self) -> bool {
+        self.lock.broken_rule().is_none() && self.stops_in_time()
+    }
+
+    /// Whether the reader's deadline leaves a leader that is cut off the time to stop within its lease.
+    pub fn stops_in_time(&self) -> bool {
+        stops_in_time(&self.lock)
     }
 
     /// The same advice with the reader's lease, if that is long enough.
     fn with_own_lease(&self, advice: LeaseOffer) -> Option<LeaseOffer> {
-        let fits = refusal(&self.lock).is_none() && self.is_met_by(&self.own);
+        let fits = self.is_sound() && self.is_met_by(&self.own);
         let lease = self.own.lease.finite().filter(|own| fits && *own >= advice.lease)?;
-        Some(LeaseOffer { lease, deadline: None, ..advice })
+        Some(LeaseOffer { lease, deadline: None, ..advice }.completed(self.lock))
     }
 
     /// Whether the reader's own timers or freeze do harm even with the lease that fits.
     pub fn is_harm_left(&self) -> bool {
         self.own.loss.is_expected() && self.fitting.as_ref().is_some_and(|it| it.loss.is_expected())
+    }
+
+    /// Whether the limit for the reader's outage is not known, so that no lease can be advised.
+    pub fn is_outage_unknown(&self) -> bool {
+        self.outage.is_some_and(|it| self.own.outage_of(it.form).length == Err(NoLimit::Unknown))
     }
 
     /// Whether these limits cover the reader's freeze, or the reader's outage.
@@ -159,7 +172,7 @@ impl Report {
             && self.outage.is_none_or(|it| covers(limits.outage_of(it.form).length, it.length))
     }
 
-    fn unknown(lock: Params, freeze: Duration, library: Option<&'static Library>) -> Report {
+    fn unknown(lock: Params, freeze: Duration) -> Report {
         let unknown = Limit { length: Err(NoLimit::Unknown), witness: lock };
         let loss = if lock.setup().guarantee() == Guarantee::Always {
             Loss::RuledOut
@@ -187,24 +200,18 @@ impl Report {
             advice: None,
             may_shorten: false,
             lock,
-            library,
         }
     }
 
     /// Works out all answers. The faults of the link play no part in the limits.
-    pub fn of(params: &Params) -> Report {
-        Report::with_library(params, None)
-    }
-
-    /// The same, with advice that a library can follow.
-    pub fn with_library(given: &Params, library: Option<&'static Library>) -> Report {
+    pub fn of(given: &Params) -> Report {
         let params = given.as_custom();
         let freeze = if !given.is_pause_freeze() { Duration::ZERO } else { params.pause };
         let lock = Params { faults: FaultList::default(), starts: Starts::default(), ..params };
         if has_too_many_renewals(&lock) {
-            return Report::unknown(lock, freeze, library);
+            return Report::unknown(lock, freeze);
         }
-        let demand = Demand::of(given, library);
+        let demand = Demand::of(given);
         let advice = demand.shortest(lock);
         let advised = advice.unwrap_or(LeaseOffer::of(*ranges::LEASE.end())).applied(lock);
         let worst = Holder::new(advised, demand.disruption).longest().1;
@@ -219,8 +226,9 @@ impl Report {
         }
         let renewing = Params { renew: Renewal::On, ..lock };
         let class = |params: Params| Outcome::of(params.setup()).class();
-        let renewed =
-            (advice.is_none() && library.is_none()).then(|| demand.shortest(renewing)).flatten();
+        let renewed = (advice.is_none() && lock.library.is_none())
+            .then(|| demand.shortest(renewing))
+            .flatten();
         Report {
             is_worse_for_run: advice.is_some_and(|it| class(it.applied(*given)) < outcome.class()),
             freeze,
@@ -232,11 +240,10 @@ impl Report {
                 .then_some(Outage { form: given.down, length: demand.length }),
             advice,
             run_has_loss,
-            library,
             lock,
             may_shorten: demand.disruption == Disruption::Freeze
                 && !has_grace(&lock)
-                && (library.is_none() || params.work != Params::default().work),
+                && (lock.library.is_none() || params.work != Params::default().work),
         }
     }
 }
@@ -252,15 +259,18 @@ fn longest_outage(lock: Params, form: OutageForm) -> Limit {
         let restart = form.lasting(Duration::from_millis(100)).starting(Start::on(A, Anchor::Work));
         return Limit { length: Err(NoLimit::Impossible), witness: with_fault(lock, restart) };
     }
-    // A waiter cleans up after a try without an answer. If it deletes any key, the result depends
-    // on the timing of the waiters, and the runs of a holder leave those out.
-    if lock.release == ReleaseMode::Naive
-        && lock.has_option(ServiceOption::Release)
-        && lock.profile().has_values
-    {
+    if has_careless_waiters(&lock) {
         return Limit { length: Err(NoLimit::Unknown), witness: lock };
     }
     Holder::new(lock, Disruption::Outage(form)).limit().0
+}
+
+/// A waiter cleans up after a try without an answer. If it deletes any key, the result of an outage
+/// depends on the timing of the waiters, and the runs of a holder leave those out.
+fn has_careless_waiters(lock: &Params) -> bool {
+    lock.release == ReleaseMode::Naive
+        && lock.has_option(ServiceOption::Release)
+        && lock.profile().has_values
 }
 
 /// Whether one lease, or one deadline, has so many tries to renew that runs would be cut short. Trying

@@ -18,7 +18,8 @@ pub fn longest(lock: Params) -> Limit {
     } else {
         Duration::ZERO
     };
-    let (lock, excess) = (slowest(Params { clients: 2, ..lock }), excess_delay(lock) + margin);
+    let (lock, excess) =
+        (slowest(Params { clients: 2, tries: None, ..lock }), excess_delay(lock) + margin);
     let profile = lock.profile();
     let (run, crash) = worst_crash(aligned(
         lock,

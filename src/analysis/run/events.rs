@@ -7,7 +7,7 @@ use super::parts::{
 };
 use crate::link::Scenario;
 use crate::sim::{
-    ClientId, Ended, Ending, Event, EventKind, GaveUp, Node, Skip, Span, SpanKind, Time, Trace,
+    ClientId, Ended, Ending, Event, EventKind, Node, Skip, Span, SpanKind, Time, Trace,
 };
 
 /// The shortest time that a picture shows.
@@ -43,7 +43,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
             EventKind::Crashed => (client.crashed, client.over) = (Some(at), at),
             EventKind::GaveUp { why } => {
                 client.gave_up = Some((at, why));
-                if why == GaveUp::SessionEnded {
+                if why.was_waiting() {
                     client.over = at;
                 }
             }

@@ -45,7 +45,11 @@ pub fn keys() -> impl Iterator<Item = &'static Key> {
 
 /// The settings outside the sentence that were changed and matter for this run.
 pub fn changed(query: &Query) -> impl Iterator<Item = &'static Key> {
-    keys().filter(|key| (key.matters)(&query.params) && (key.get)(query) != key.default())
+    // The library has no control here, but it changes how the clients behave.
+    [&schema::LIBRARY]
+        .into_iter()
+        .chain(keys())
+        .filter(|key| (key.matters)(&query.params) && (key.get)(query) != key.default())
 }
 
 /// Puts everything outside of the sentence back to its usual value.
@@ -154,7 +158,7 @@ pub fn Setting(page: Page, key: &'static Key) -> impl IntoView {
         _ => EitherOf3::C(view! {
             <input
                 type="text"
-                inputmode=if matches!(key.kind, Kind::SecondsOr(..)) { "text" } else { "decimal" }
+                inputmode=if matches!(key.kind, Kind::SecondsOr(..) | Kind::IntegerOr(..)) { "text" } else { "decimal" }
                 autocomplete="off"
                 size="5"
                 prop:value=value

@@ -325,7 +325,7 @@ impl Page {
             self.before.set_value(Some(before.params));
         }
         query.view.t = Duration::ZERO;
-        query.view.library = query.library();
+        query.params.library = query.params.library().map(|it| it.id);
         // What was said of an earlier change need not be true any more.
         if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
             self.notices.set(Vec::new());

@@ -39,7 +39,9 @@ pub fn Panels(page: Page, first: FirstSteps) -> impl IntoView {
     // The page has the steps of its first run as HTML.
     let has_steps = !first.html.is_empty();
     let wants_steps = Memo::new(move |_| shows_steps.get() && !(has_steps && is_first_run()));
-    let changed = Memo::new(move |_| options::changed(&page.query.get()).count());
+    let changed = Memo::new(move |_| {
+        options::changed(&page.query.get()).filter(|key| key.has_control()).count()
+    });
     let more = move || match changed.get() {
         0 => "More options".to_string(),
         changed => format!("More options ({changed})"),

@@ -5,17 +5,17 @@ use leptos::prelude::*;
 
 use crate::app::shared::page::{Change, Page};
 use crate::app::shared::sentence::{Choice, FieldError, Length, Words, checks};
-use crate::library::{Field, Library, Unit};
+use crate::library::{Field, Library, LibraryId, Unit};
 use crate::link::presets::with_service;
-use crate::link::{Key, LibraryId, Params, Scenario, schema};
+use crate::link::{Key, Params, Scenario, schema};
 use crate::sim::{ClientId, Renewing, ServiceKind};
-use crate::text::settings::why_refused;
+use crate::text::library::why_refused;
 use crate::text::{receiver_name, service_name};
 
 /// The reader's library or service, its settings, and what it has to survive.
 #[component]
 pub fn OwnLock(page: Page) -> impl IntoView {
-    let library = Memo::new(move |_| page.query.get().library().map(Library::get));
+    let library = Memo::new(move |_| page.query.get().params.library());
     let is_pause_work = Memo::new(move |_| page.query.get().params.is_pause_work());
     let label = "Length of my job, in seconds";
     view! {
@@ -76,16 +76,18 @@ fn LibraryOrService(page: Page) -> impl IntoView {
     let chosen = move || {
         let query = page.query.get();
         query
+            .params
             .library()
-            .map_or(query.params.service.word().into(), |it| [PREFIX, it.word()].concat())
+            .map_or(query.params.service.word().into(), |it| [PREFIX, it.id.word()].concat())
     };
     let choose = move |word: String| {
         let mut query = page.query.get_untracked();
         // The defaults of one library must not stay behind as settings of the next lock.
-        let before = if query.library().is_some() { Params::default() } else { query.params };
-        query.view.library = word.strip_prefix(PREFIX).and_then(LibraryId::from_word);
+        let before =
+            if query.params.library().is_some() { Params::default() } else { query.params };
+        let library = word.strip_prefix(PREFIX).and_then(LibraryId::from_word);
         let bare = ServiceKind::from_word(&word).map(|service| with_service(&before, service));
-        if let Some(params) = query.view.library.map(LibraryId::params).or(bare) {
+        if let Some(params) = library.map(LibraryId::params).or(bare) {
             query.params = Params { work: query.params.work, ..params }
                 .with_work_of_a(query.params.work_of_a());
             page.turn(Change::Step, query);
@@ -134,7 +136,8 @@ fn ServiceSettings(page: Page) -> impl IntoView {
 fn LibrarySettings(page: Page, library: &'static Library) -> impl IntoView {
     view! {
         <div class="row">{library.fields.iter().map(|field| view! { <LibraryField page field /> }).collect_view()}</div>
-        <p class="small">{library.behaviour} " " <a href=library.source>"Source, as of version " {library.version}</a></p>
+        <p class="small">{library.behaviour} " " <a href=library.source>"Source, as of version " {library.version}</a>
+            {library.program.is_none().then_some(". We have not run this library.")}</p>
     }
 }
 
@@ -152,17 +155,15 @@ fn LibraryField(page: Page, field: &'static Field) -> impl IntoView {
                 {all.iter().map(|&(_, name)| view! { <option selected=untrack(value) == name>{name}</option> }).collect_view()}
             </select>
         }),
-        Unit::Seconds | Unit::GoSeconds | Unit::Millis | Unit::Minutes | Unit::Iso => {
-            Either::Right(view! {
-                <input type="text" size="7" autocomplete="off" prop:value=value on:change:target=move |event| {
-                    enter(event.target().value());
-                    event.target().set_value(&untrack(value));
-                } />
-            })
-        }
+        _ => Either::Right(view! {
+            <input type="text" size="7" autocomplete="off" prop:value=value on:change:target=move |event| {
+                enter(event.target().value());
+                event.target().set_value(&untrack(value));
+            } />
+        }),
     };
     view! {
-        <label class="opt" hidden=move || !(field.applies)(&page.query.get().params)>
+        <label class="opt" hidden=move || !field.applies(&page.query.get().params)>
             <code>{field.name}</code> {control} {field.unit.symbol()}
         </label>
         {error.view()}

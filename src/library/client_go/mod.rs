@@ -1,26 +1,82 @@
-//! The settings of client-go, controller-runtime.
+//! The leader election of client-go, which controller-runtime uses too.
+//!
+//! It defines the protocol, so `sim/service/kubernetes.rs` has its timing. Its rules are those of
+//! `NewLeaderElector`.
 
-use super::Library;
-use super::field::{Field, Unit};
-use crate::link::{LibraryId, schema};
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, Unit, Usage,
+    When,
+};
+use crate::sim::{ClientRules, ServiceKind, Vigilance};
+
+const BEHAVIOUR: &str = "controller-runtime has the same settings. The leader renews after \
+    each RetryPeriod, and stops if that fails for RenewDeadline. With ReleaseOnCancel it first \
+    tries to release, and leads on meanwhile.";
 
 pub static LIBRARY: Library = Library {
     id: LibraryId::ClientGo,
-    name: "client-go, controller-runtime",
-    version: "0.37 beta and 0.24",
+    name: "client-go",
+    version: "0.37.2",
     source: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
-    behaviour: "The leader renews after each RetryPeriod. It stops if its renewals fail for RenewDeadline.",
+    behaviour: BEHAVIOUR,
+    service: ServiceKind::Kubernetes,
+    defaults: "workload=leader&lease=15&interval=2&deadline=10&release=naive",
+    client: ClientRules::TEXTBOOK,
+    vigilance: Vigilance::Library,
     fields: &[
-        Field::new("LeaseDuration", &schema::LEASE, Unit::GoSeconds),
-        Field::new("RenewDeadline", &schema::DEADLINE, Unit::GoSeconds),
-        Field::new("RetryPeriod", &schema::INTERVAL, Unit::GoSeconds),
+        Field::new("LeaseDuration", "lease", Unit::GoSeconds),
+        Field::new("RenewDeadline", "deadline", Unit::GoSeconds),
+        Field::new("RetryPeriod", "interval", Unit::GoSeconds),
+        Field::new(
+            "ReleaseOnCancel",
+            "shutdown",
+            Unit::Choice(&[("auto", "false"), ("release", "true")]),
+        ),
     ],
-    code: include_str!("settings.go"),
-    comment: "//",
+    rules: &[
+        Rule {
+            key: "deadline",
+            relation: Relation::Below,
+            bound: |it| it.lease,
+            bound_name: "LeaseDuration",
+            when: When::Always,
+        },
+        Rule {
+            key: "deadline",
+            relation: Relation::Above,
+            bound: |it| it.interval * 6 / 5,
+            bound_name: "1.2 times RetryPeriod",
+            when: When::Always,
+        },
+    ],
+    adjusts: false,
     messages: &[
-        "leader election lost",
-        "leaderelection lost",
-        "failed to renew lease",
-        "error retrieving resource lock",
+        Message { text: "Failed to renew lease", symptom: "leader-election-lost" },
+        Message { text: "Error retrieving lease lock", symptom: "leader-election-lost" },
     ],
+    remedies: &[
+        Remedy {
+            name: "Raise RenewDeadline and LeaseDuration",
+            problem: "lease=8&interval=1&deadline=5&scenario=custom&faults=refuse:service:1.5:6",
+            change: "lease=18&deadline=15",
+        },
+        Remedy {
+            name: "Set ReleaseOnCancel",
+            problem: "lease=8&interval=1&deadline=5&scenario=custom&faults=stop:A:1.5",
+            change: "shutdown=release",
+        },
+    ],
+    program: Some(Program {
+        language: Language::Go,
+        file: "main.go",
+        text: include_str!("main.go"),
+        usages: &[
+            Usage { name: "leader", title: "A leader", link: "lease=8&interval=1&deadline=5" },
+            Usage {
+                name: "leader",
+                title: "A leader with ReleaseOnCancel",
+                link: "lease=8&interval=1&deadline=5&shutdown=release",
+            },
+        ],
+    }),
 };

@@ -1,20 +1,65 @@
-//! The settings of Curator.
+//! `InterProcessMutex` and `LeaderLatch` of Apache Curator.
+//!
+//! ZooKeeper's client sleeps for a second before it tries the same server again (`StaticHostProvider`).
+//! A latch stops leading when the connection is suspended, and keeps its znode (`LeaderLatch`,
+//! `handleStateChange`). The state LOST comes a whole session after SUSPENDED
+//! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
 
-use super::Library;
-use super::field::{Field, Unit};
-use crate::link::{LibraryId, schema};
+use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage};
+use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
+
+const BEHAVIOUR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
+    ticks. isAcquiredInThisProcess() stays true after the session has expired, so listen for the \
+    state LOST. A LeaderLatch stops as soon as its connection drops, and leads again if its \
+    session is still there.";
 
 pub static LIBRARY: Library = Library {
     id: LibraryId::Curator,
     name: "Curator",
-    version: "5.4",
+    version: "5.9.0",
     source: "https://github.com/apache/curator",
-    behaviour: "The client keeps its session alive. The server cuts the timeout to 20 ticks, so a longer one needs a longer tickTime. isAcquiredInThisProcess() stays true after the session has expired.",
+    behaviour: BEHAVIOUR,
+    service: ServiceKind::ZooKeeper,
+    defaults: "lease=60",
+    client: ClientRules {
+        lateness: Duration::from_millis(100),
+        reconnect_delay: Duration::from_secs(1),
+        suspends_leader: true,
+        times_loss_from_doubt: true,
+        queues_again: true,
+        ..ClientRules::TEXTBOOK
+    },
+    vigilance: Vigilance::Library,
     fields: &[
-        Field::new("sessionTimeoutMs", &schema::LEASE, Unit::Millis),
-        Field::new("tickTime", &schema::TICK, Unit::Millis),
+        Field::new("sessionTimeoutMs", "lease", Unit::Millis),
+        Field::new("maxSessionTimeout", "maxsession", Unit::Millis),
+        Field::new("tickTime", "tick", Unit::Millis),
     ],
-    code: include_str!("settings.java"),
-    comment: "//",
-    messages: &["Session expired event received"],
+    rules: &[],
+    adjusts: false,
+    messages: &[
+        Message { text: "Session timeout has elapsed while SUSPENDED", symptom: "renewal-failed" },
+        Message { text: "Session expired event received", symptom: "session-expired" },
+    ],
+    remedies: &[
+        Remedy {
+            name: "Raise sessionTimeoutMs",
+            problem: "lease=4&work=3&scenario=custom&faults=pause:A:0.5:7",
+            change: "lease=16",
+        },
+        Remedy {
+            name: "Raise maxSessionTimeout",
+            problem: "lease=16&tick=0.2&work=3&scenario=custom&faults=pause:A:0.5:7",
+            change: "maxsession=16",
+        },
+    ],
+    program: Some(Program {
+        language: Language::Java,
+        file: "Main.java",
+        text: include_str!("Main.java"),
+        usages: &[
+            Usage { name: "mutex", title: "InterProcessMutex", link: "lease=9" },
+            Usage { name: "leader", title: "LeaderLatch", link: "workload=leader&lease=9" },
+        ],
+    }),
 };

@@ -1,17 +1,39 @@
-//! The settings of Laravel scheduler.
+//! The scheduler of Laravel, with Redis as its cache. It is not run, so all of this is from its source.
+//!
+//! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
+//! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use super::Library;
-use super::field::{Field, Unit};
-use crate::link::{LibraryId, schema};
+use super::{Field, Library, LibraryId, Remedy, Unit};
+use crate::sim::{ClientRules, ServiceKind, Vigilance};
+
+const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
+    renews it. A task that ends frees the lock, whoever has it. schedule:clear-cache frees it too. \
+    onOneServer() lets only one server start the task in each due minute.";
 
 pub static LIBRARY: Library = Library {
     id: LibraryId::Laravel,
-    name: "Laravel scheduler",
-    version: "8",
-    source: "https://github.com/laravel/framework/tree/8.x/src/Illuminate/Console/Scheduling",
-    behaviour: "A task is skipped while its lock exists, and nothing renews it. A task that ends frees the lock, whoever has it. The model leaves out onOneServer(), which is meant for several servers.",
-    fields: &[Field::new("withoutOverlapping", &schema::LEASE, Unit::Minutes)],
-    code: include_str!("settings.php"),
-    comment: "//",
+    name: "Laravel",
+    version: "13",
+    source: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
+    behaviour: BEHAVIOUR,
+    service: ServiceKind::Redis,
+    defaults: "workload=cron&lease=24h&release=naive",
+    client: ClientRules::TEXTBOOK,
+    vigilance: Vigilance::None,
+    fields: &[
+        Field::new("withoutOverlapping", "lease", Unit::Minutes),
+        Field::new("onOneServer()", "once", Unit::Choice(&[("off", "no"), ("on", "yes")])),
+    ],
+    rules: &[],
+    adjusts: false,
     messages: &[],
+    remedies: &[
+        Remedy { name: "Call onOneServer()", problem: "scenario=late&pause=2", change: "once=on" },
+        Remedy {
+            name: "Shorten withoutOverlapping",
+            problem: "scenario=crash&every=10m",
+            change: "lease=5m",
+        },
+    ],
+    program: None,
 };

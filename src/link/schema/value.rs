@@ -96,6 +96,8 @@ pub enum Kind {
     Millis(RangeInclusive<Duration>),
     /// A whole number.
     Integer(RangeInclusive<u32>),
+    /// The same, or this word.
+    IntegerOr(RangeInclusive<u32>, &'static str),
     /// `on` or `off`; `1`, `true`, `0` and `false` are understood too.
     Switch,
     /// A list of faults.
@@ -137,7 +139,9 @@ impl Kind {
             Kind::Choice(words) => {
                 words.iter().find(|word| **word == text).map(|word| Value::Word(word))
             }
-            Kind::SecondsOr(_, word) if text == *word => Some(Value::Word(word)),
+            Kind::SecondsOr(_, word) | Kind::IntegerOr(_, word) if text == *word => {
+                Some(Value::Word(word))
+            }
             Kind::Seconds(range) | Kind::SecondsOr(range, _) => {
                 parse_seconds(text).filter(|it| range.contains(it)).map(Value::Length)
             }
@@ -145,7 +149,7 @@ impl Kind {
                 .map(Duration::from_micros)
                 .filter(|it| range.contains(it))
                 .map(Value::Length),
-            Kind::Integer(range) => {
+            Kind::Integer(range) | Kind::IntegerOr(range, _) => {
                 let number = text.parse().ok().filter(|number| range.contains(number));
                 number.map(Value::Number)
             }
@@ -216,7 +220,9 @@ impl Kind {
             Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
                 (Value::Length(*range.start()), Value::Length(*range.end()))
             }
-            Kind::Integer(range) => (Value::Number(*range.start()), Value::Number(*range.end())),
+            Kind::Integer(range) | Kind::IntegerOr(range, _) => {
+                (Value::Number(*range.start()), Value::Number(*range.end()))
+            }
             Kind::Choice(_)
             | Kind::Switch
             | Kind::Faults
@@ -241,7 +247,8 @@ impl Kind {
                 _ => words.concat(),
             },
             Kind::Seconds(_) => format!("{}, in seconds or with ms, s, m or h", self.range()),
-Kind::SecondsOr(range, word) => format!("{word}, or {}", Kind::Seconds(range.clone()).allowed()),
+            Kind::IntegerOr(_, word) => format!("{word}, or a whole number from {}", self.range()),
+            Kind::SecondsOr(range, word) => format!("{word}, or {}", Kind::Seconds(range.clone()).allowed()),
             Kind::Millis(_) => format!("{} milliseconds", self.range()),
             Kind::Integer(_) => format!("a whole number from {}", self.range()),
             Kind::Switch => "on or off".into(),

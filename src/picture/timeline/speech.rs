@@ -66,7 +66,7 @@ impl Drawing<'_> {
             }
             let gave_up = client.gave_up.filter(|&(at, _)| self.sees(at));
             return match gave_up {
-                Some((_, GaveUp::SessionEnded)) => Some(says(Thought::GivesUp)),
+                Some((_, why)) if why.was_waiting() => Some(says(Thought::GivesUp)),
                 Some(_) => None,
                 None => is_stuck.then(|| says(Thought::StillWaiting)),
             };
@@ -80,7 +80,7 @@ impl Drawing<'_> {
         }
         if let Some((_, why)) = client.gave_up.filter(|&(at, _)| self.sees(at)) {
             return Some(says(match why {
-                GaveUp::Resigned => Thought::GivesUp,
+                GaveUp::Resigned | GaveUp::OutOfTries => Thought::GivesUp,
                 GaveUp::Unanswered => Thought::Unanswered,
                 GaveUp::LeaseOver | GaveUp::Obeyed | GaveUp::InDoubt | GaveUp::SessionEnded => {
                     Thought::TooLate

@@ -6,7 +6,7 @@ use crate::sim::event::{EventKind, GaveUp, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::fault::Anchor;
 use crate::sim::node::Node;
-use crate::sim::protocol::LockEvent;
+use crate::sim::protocol::{LockEvent, LockOptions};
 use crate::sim::setup::Vigilance;
 use crate::sim::time::Time;
 
@@ -58,13 +58,16 @@ impl Client {
             }
             Some(LockEvent::InDoubt) => {
                 context.emit(me, EventKind::InDoubt);
-                if self.setup.vigilance == Vigilance::Clock && self.is_working() {
+                if self.stands_by() {
+                    self.stand_by(context);
+                } else if self.is_working() && self.setup.vigilance == Vigilance::Clock {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
             Some(LockEvent::Lost { .. }) if self.phase == Phase::Leaking => {
                 self.on_released(context)
             }
+            Some(LockEvent::Lost { assumed: true }) if self.stands_by() => self.stand_by(context),
             Some(LockEvent::Lost { assumed }) => {
                 if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
                     hold.lost = true;
@@ -79,12 +82,22 @@ impl Client {
                 }
                 self.stop_if_lease_over(context);
             }
-            Some(LockEvent::SessionEnded) if self.task.queues_again() => {
-                self.give_up(GaveUp::SessionEnded, context);
+            // It has nothing at the service that it could release.
+            Some(LockEvent::WaitFailed(why @ GaveUp::OutOfTries)) if self.task.queues_again() => {
+                context.emit(me, EventKind::GaveUp { why });
+                self.task.note_failure();
+                self.on_released(context);
             }
-            Some(LockEvent::SessionEnded) => {
-                context.emit(me, EventKind::GaveUp { why: GaveUp::SessionEnded });
-                self.phase = Phase::Done;
+            Some(LockEvent::WaitFailed(why)) if self.task.queues_again() => {
+                self.give_up(why, context)
+            }
+            Some(LockEvent::WaitFailed(why)) => {
+                context.emit(me, EventKind::GaveUp { why });
+                if self.protocol.options().library.queues_again {
+                    self.start_over(context)
+                } else {
+                    self.phase = Phase::Done
+                }
             }
             Some(LockEvent::Released) => self.on_released(context),
         }
@@ -138,6 +151,12 @@ impl Client {
             hold.look_at = Some(at);
             context.set_timer(self.id, at, Timer::LeaseOver);
         }
+    }
+
+    /// Whether a doubt makes it stop leading, and wait in its place.
+    fn stands_by(&self) -> bool {
+        let LockOptions { library, until_cancelled, .. } = *self.protocol.options();
+        self.is_working() && library.suspends_leader && until_cancelled
     }
 
     /// Whether bad news can still stop it. A leader has more to write after a write.

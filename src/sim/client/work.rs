@@ -45,6 +45,7 @@ impl Client {
         }
         context.emit(Node::Client(self.id), EventKind::Due { period });
         self.phase = Phase::Waiting;
+        self.protocol.begin_period(period);
         self.protocol.ask(context);
     }
 
@@ -194,6 +195,17 @@ impl Client {
         }
     }
 
+    /// A leader stops, and waits to hear whether its place at the head of the queue is still there.
+    pub(super) fn stand_by(&mut self, context: &mut Context) {
+        context.emit(Node::Client(self.id), EventKind::GaveUp { why: GaveUp::Resigned });
+        context.emit(Node::Client(self.id), EventKind::StartedOver);
+        context.emit(Node::Client(self.id), EventKind::Asked);
+        context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
+        self.task.note_fault();
+        (self.phase, self.hold) = (Phase::Waiting, None);
+        self.protocol.stand_by(context);
+    }
+
     /// The client has nothing left at the lock service.
     pub(super) fn on_released(&mut self, context: &mut Context) {
         match self.task.end_attempt(self.hold.is_some()) {
@@ -207,7 +219,7 @@ impl Client {
     }
 
     /// Begins again after a while.
-    fn start_over(&mut self, context: &mut Context) {
+    pub(super) fn start_over(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::StartedOver);
         self.begin_attempt(context);
         let at = context.now + RESTART_DELAY;

@@ -105,6 +105,8 @@ pub enum GaveUp {
     InDoubt,
     /// Its session ended while it waited for the lock.
     SessionEnded,
+    /// All its tries to get the lock have failed.
+    OutOfTries,
     /// It was the leader, and is not sure of its lock any more.
     Resigned,
     /// Its write, or the answer to it, is lost: it cannot tell whether its data is saved.
@@ -123,4 +125,11 @@ pub enum Skip {
     Busy,
     /// Its library still counts the lock of an earlier period as taken.
     Leaked,
+}
+
+impl GaveUp {
+    /// Whether the client was still waiting for the lock.
+    pub fn was_waiting(self) -> bool {
+        matches!(self, GaveUp::SessionEnded | GaveUp::OutOfTries)
+    }
 }

@@ -10,7 +10,7 @@ use crate::sim::clock::ClientClock;
 use crate::sim::context::Context;
 use crate::sim::event_queue::Timer;
 use crate::sim::message::Message;
-use crate::sim::node::{ClientId, ServerId};
+use crate::sim::node::{ClientId, Period, ServerId};
 use crate::sim::time::Time;
 
 /// The client's side of the protocol with the lock service.
@@ -59,9 +59,9 @@ impl LockClient {
         }
     }
 
-    /// Whether a waiter asks again and again for a key that is taken.
+    /// Whether a waiter asks for ever for a key that is taken.
     pub fn polls(&self) -> bool {
-        matches!(self, LockClient::Keys(_))
+        matches!(self, LockClient::Keys(lock) if lock.rules.polling.tries.is_none())
     }
 
     /// Whether the server keeps the minimum hold, so that the client can release at once.
@@ -100,6 +100,13 @@ impl LockClient {
         }
     }
 
+    /// Its next try is for the job of this period.
+    pub fn begin_period(&mut self, period: Period) {
+        if let LockClient::Keys(lock) = self {
+            lock.begin_period(period);
+        }
+    }
+
     /// Asks for the lock, or whether the client's turn has come.
     pub fn ask(&mut self, context: &mut Context) {
         match self {
@@ -107,6 +114,13 @@ impl LockClient {
             LockClient::Keys(lock) => lock.ask(context),
             LockClient::Record(lock) => lock.ask(context),
             LockClient::Connection(lock) => lock.ask(context),
+        }
+    }
+
+    /// A holder becomes a waiter again, and keeps its session.
+    pub fn stand_by(&mut self, context: &mut Context) {
+        if let LockClient::Sessions(lock) = self {
+            lock.stand_by(context);
         }
     }
 

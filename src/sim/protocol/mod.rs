@@ -3,6 +3,7 @@
 mod client;
 mod connection;
 mod keys;
+mod library;
 mod options;
 mod record;
 mod rules;
@@ -10,6 +11,7 @@ mod server;
 mod sessions;
 
 pub use client::LockClient;
+pub use library::{AfterFailure, ClientRules};
 pub use options::{LockEvent, LockOptions, answer_timeout};
 pub use rules::{
     Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,

@@ -1,7 +1,8 @@
 //! What a program tells its lock library, and what it hears back.
 
+use super::library::ClientRules;
 use crate::sim::context::Context;
-use crate::sim::event::Skip;
+use crate::sim::event::{GaveUp, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::node::{ClientId, LockValue, Token};
 use crate::sim::time::{Duration, Time};
@@ -30,6 +31,8 @@ pub struct LockOptions {
     pub request_timeout: Duration,
     /// The longest time that a message takes without a fault.
     pub longest_trip: Duration,
+    /// How its library differs from the textbook.
+    pub library: ClientRules,
 }
 
 /// How long a client waits for an answer: [`ANSWER_TIMEOUT`], but longer on a slow network.
@@ -63,8 +66,8 @@ pub enum LockEvent {
     Lost {
         assumed: bool,
     },
-    /// The session ended while the client was waiting.
-    SessionEnded,
+    /// The client has waited, and will not get the lock in this attempt.
+    WaitFailed(GaveUp),
     /// The only try has failed, and may have left a session that has to be closed.
     Declined(Skip),
     Released,

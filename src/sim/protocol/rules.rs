@@ -152,13 +152,17 @@ pub struct KeyRules {
     pub cleans_up: bool,
     /// How a waiter asks again.
     pub polling: Polling,
+    /// Whether the lock is granted only once for each period of a job.
+    pub is_once_per_period: bool,
 }
 
 /// How a client asks again for a key that is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Polling {
-    /// The shortest wait between two tries. Up to a quarter is added at random.
+    /// The wait between two tries, before its random part.
     pub retry: Duration,
+    /// After how many tries it gives up. `None`: never.
+    pub tries: Option<u32>,
     /// Whether it always draws the longest wait.
     pub is_unlucky: bool,
 }

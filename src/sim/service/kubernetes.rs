@@ -16,13 +16,15 @@
 //! - A request that hangs times out after half the deadline (`resourcelock.NewFromKubeconfig`).
 //!   A renewal then reads the Lease, so two such requests use up the deadline.
 //! - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
-//!   once. Version 0.34 asks only its cached copy whether it is the holder, so it can clear the
-//!   name of its successor (`release`; here `release=naive`).
+//!   once. Version 0.37 asks only its cached copy whether it is the holder, so it can clear the
+//!   name of its successor (`tryRelease`; here `release=naive`).
+//! - At its deadline, such a leader first reads the Lease for that release, and only then stops
+//!   (`renew`). If the read hangs, it leads for half a deadline more.
 //! - The token is `leaseTransitions`. It rises whenever the holder changes.
 //! - The Lease is stored in etcd, and survives an election there.
 //!
-//! Left out: a Lease that is deleted, two processes with one identity, the read before a release,
-//! and that a leader works on while its release hangs.
+//! Left out: a Lease that is deleted, two processes with one identity, and the read before a
+//! release at a shutdown.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::sim::protocol::{Protocol, RecordRules, ReleaseMode};

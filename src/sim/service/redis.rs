@@ -24,6 +24,10 @@
 //! the key anew if it is gone (redlock-rb#36); and one by `PEXPIRE` alone, which gives the key more
 //! time without looking whose it is.
 //!
+//! Laravel's `onOneServer()` is an option too (`once=on`). It sets a second key, whose name has the
+//! time at which the job is due, and never deletes it. The model takes both keys in one step,
+//! and leaves out that the second one expires after an hour.
+//!
 //! Left out: servers that keep their keys on disk.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
@@ -45,6 +49,8 @@ pub struct Redis {
     pub extend: RenewMode,
     /// How far the replica is behind.
     pub lag: Duration,
+    /// Whether each period of a job has a second key, which nobody releases.
+    pub is_once_per_period: bool,
 }
 
 impl Redis {
@@ -63,6 +69,7 @@ impl Redis {
                 keeps_hold: false,
                 cleans_up: true,
                 polling: self.polling,
+                is_once_per_period: self.is_once_per_period,
             }),
             servers: 1,
             granted_lease: self

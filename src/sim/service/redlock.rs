@@ -48,6 +48,7 @@ impl Redlock {
                 keeps_hold: false,
                 cleans_up: true,
                 polling: self.polling,
+                is_once_per_period: false,
             }),
             servers: self.nodes.clamp(1, ServerId::MOST),
             granted_lease,

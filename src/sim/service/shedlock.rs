@@ -52,6 +52,7 @@ impl ShedLock {
                 keeps_hold: true,
                 cleans_up: false,
                 polling: self.polling,
+                is_once_per_period: false,
             }),
             servers: 1,
             granted_lease: Duration::from_millis(self.lease.as_millis()),

@@ -3,7 +3,7 @@
 //! What the model follows, by the sources of ZooKeeper 3.9:
 //!
 //! - A session's timeout is 2 to 20 ticks long (`ZooKeeperServer.getMinSessionTimeout` and
-//!   `getMaxSessionTimeout`).
+//!   `getMaxSessionTimeout`). `maxSessionTimeout` sets another upper limit.
 //! - The leader sorts sessions into buckets of one tick and lets a whole bucket expire at once.
 //!   A session that is heard of goes to the bucket after the one in which its timeout falls
 //!   (`ExpiryQueue.update`, `roundToNextInterval`), so it lives up to a tick longer than its
@@ -40,6 +40,8 @@ pub struct ZooKeeper {
     pub lease: Duration,
     /// The server's `tickTime`.
     pub tick: Duration,
+    /// The server's `maxSessionTimeout`. `None`: 20 ticks.
+    pub max_session: Option<Duration>,
 }
 
 impl ZooKeeper {
@@ -70,7 +72,10 @@ impl ZooKeeper {
                 given_up: silence(4),
             }),
             servers: 1,
-            granted_lease: self.lease.clamp(self.tick * 2, self.tick * 20),
+            granted_lease: self
+                .lease
+                .max(self.tick * 2)
+                .min(self.max_session.unwrap_or(self.tick * 20)),
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
@@ -97,7 +102,11 @@ mod tests {
 
     #[test]
     fn a_session_ends_at_the_next_boundary_even_from_a_boundary() {
-        let zookeeper = ZooKeeper { lease: Duration::from_secs(4), tick: Duration::from_secs(2) };
+        let zookeeper = ZooKeeper {
+            lease: Duration::from_secs(4),
+            tick: Duration::from_secs(2),
+            max_session: None,
+        };
         let Protocol::Sessions(rules) = zookeeper.profile().protocol else {
             panic!("ZooKeeper has sessions");
         };

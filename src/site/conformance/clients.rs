@@ -6,7 +6,8 @@ use askama::Template;
 
 use super::{range, seconds};
 use crate::conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
-use crate::link::Query;
+use crate::library::Library;
+use crate::link::Params;
 use crate::sim::{ServiceKind, WorkloadKind};
 use crate::text::service_name;
 
@@ -19,36 +20,26 @@ pub struct ClientRuns<'a> {
 
 struct ComparedCase<'a> {
     case: &'a Case,
-    query: Query,
+    params: Params,
     model: Prediction,
 }
 
 /// The services that have runs.
 pub fn services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
-    cases.iter().filter(|it| !it.runs.is_empty()).map(|it| Query::parse(&it.query).0.params.service)
+    cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.params().service)
 }
 
 impl<'a> ClientRuns<'a> {
     pub fn of(cases: &'a [Case]) -> ClientRuns<'a> {
-        let cases = cases.iter().filter(|case| !case.runs.is_empty()).map(|case| {
-            let query = Query::parse(&case.query).0;
-            ComparedCase {
-                case,
-                query,
-                model: Prediction::of(&query.params.settled(), case.seconds),
-            }
-        });
-        ClientRuns { cases: cases.collect() }
+        let compare = |case: &'a Case| {
+            let params = case.params();
+            ComparedCase { case, params, model: Prediction::of(&params, case.seconds) }
+        };
+        ClientRuns { cases: cases.iter().filter(|it| !it.runs.is_empty()).map(compare).collect() }
     }
 
-    fn by_service(&self) -> impl Iterator<Item = &[ComparedCase<'a>]> {
-        self.cases.chunk_by(|one, other| one.query.params.service == other.query.params.service)
-    }
-
-    fn score(&self) -> String {
-        let agreeing: usize = self.cases.iter().map(ComparedCase::agreeing).sum();
-        let all: usize = self.cases.iter().map(|it| it.case.runs.len()).sum();
-        format!("{agreeing} of {all}")
+    fn by_client(&self) -> impl Iterator<Item = &[ComparedCase<'a>]> {
+        self.cases.chunk_by(|one, other| one.client() == other.client())
     }
 
     fn longest_stall(&self) -> u64 {
@@ -61,9 +52,27 @@ impl<'a> ClientRuns<'a> {
     }
 }
 
+fn by_group<'a, 'b>(cases: &'b [ComparedCase<'a>]) -> impl Iterator<Item = &'b [ComparedCase<'a>]> {
+    cases.chunk_by(|one, other| one.case.group == other.case.group)
+}
+
+/// How many runs agree with the model, and how many there are.
+fn score(cases: &[ComparedCase]) -> (usize, usize) {
+    (
+        cases.iter().map(ComparedCase::agreeing).sum(),
+        cases.iter().map(|it| it.case.runs.len()).sum(),
+    )
+}
+
 impl ComparedCase<'_> {
-    fn service(&self) -> &'static str {
-        service_name(self.query.params.service)
+    fn client(&self) -> &'static str {
+        self.params.library().map_or(service_name(self.params.service), |it| it.name)
+    }
+
+    fn messages(&self) -> BTreeSet<&str> {
+        // The first run with a message stands for all. The rest of its line varies.
+        let all = self.params.library().into_iter().flat_map(|library| library.messages);
+        all.filter_map(|message| self.case.line_with(message)).collect()
     }
 
     fn agreeing(&self) -> usize {
@@ -75,7 +84,15 @@ impl ComparedCase<'_> {
     }
 
     fn programs(&self) -> BTreeSet<String> {
-        self.case.runs.iter().map(|run| format!("{}, on {}", run.programs, run.date)).collect()
+        self.case
+            .runs
+            .iter()
+            .map(|run| {
+                let hash =
+                    run.hash.as_ref().map(|it| format!(", program {it}")).unwrap_or_default();
+                format!("{}{hash}, on {}", run.programs, run.date)
+            })
+            .collect()
     }
 
     /// All that happens in some run, of the model or real.

@@ -6,7 +6,7 @@ mod storage;
 
 pub use clients::{Thought, *};
 pub use lock::*;
-pub use storage::*;
+pub use storage::{refusal, *};
 
 /// The forms of a label, from the longest to the shortest.
 pub type Forms = Vec<String>;

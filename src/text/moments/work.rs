@@ -62,6 +62,9 @@ impl Narrator<'_> {
                     format!("{me} stops leading, though the lock is still its own.")
                 }
                 GaveUp::Resigned => format!("{me} stops leading."),
+                GaveUp::OutOfTries => {
+                    format!("{me} has no tries left. Its library reports an error.")
+                }
                 GaveUp::InDoubt => format!("{me} takes no chance, and stops without writing."),
                 GaveUp::SessionEnded => {
                     format!("{me}’s library reports its session as lost. {me} stops waiting.")
@@ -122,6 +125,7 @@ impl Narrator<'_> {
                 GaveUp::SessionEnded => {
                     format!("{me} has lost its place in the queue, and gives up.")
                 }
+                GaveUp::OutOfTries => format!("{me} has no tries left, and gives up."),
                 GaveUp::Unanswered => format!("{me} gets no answer from the storage, and stops."),
             },
             WorkMoment::StartedOver => self.log_work(me, moment),

@@ -135,6 +135,7 @@ fn gave_up(
             let left = left.map(|left| format!(" with {} of its lease left", about(left)));
             format!("was disconnected from {}{}", service_name(service), left.unwrap_or_default())
         }
+        GaveUp::OutOfTries => "had no tries left".into(),
         GaveUp::SessionEnded => "lost its place in the queue".into(),
         GaveUp::LeaseOver | GaveUp::Obeyed if left.is_none() => {
             "saw that its lease was over".into()

@@ -7,6 +7,7 @@ use crate::analysis::explanation::{
     Case, Culprit, Evidence, FreeLock, Luck, Overwrite, Price, Stranded,
 };
 use crate::analysis::run::Turn;
+use crate::link::ServiceOption;
 use crate::sim::{Ended, OutcomeClass, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
 use crate::text::names::{capital, clients, service_name};
@@ -105,7 +106,14 @@ pub fn reason(run: &Run, case: &Case) -> String {
             missed(run, blocker.filter(|_| !is_blocker_done), row, recurs)
         }
         Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
-            Some(client) => format!(" {client} lost its place in the queue."),
+            Some(client) => {
+                match run.params.tries.filter(|_| run.params.has_option(ServiceOption::Tries)) {
+                    Some(tries) => {
+                        format!(" {client} stopped waiting after {}.", count_tries(tries))
+                    }
+                    None => format!(" {client} lost its place in the queue."),
+                }
+            }
             None => why.map(stranded).unwrap_or_default(),
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
@@ -211,4 +219,8 @@ fn missed(run: &Run, blocker: Option<Turn>, row: usize, recurs: bool) -> String 
         false => "",
     };
     format!("{} {count} missed{again}.", blocker.unwrap_or_default())
+}
+
+fn count_tries(tries: u32) -> String {
+    if tries == 1 { "one try".into() } else { format!("{tries} tries") }
 }

@@ -27,7 +27,7 @@ test("a symptom leads to settings that can be copied and applied, also on a phon
   await page.goto("incidents.html");
   await page.getByRole("link", { name: "Enter your own values" }).first().click();
   await expect(page.getByRole("textbox", { name: "RenewDeadline" })).toBeInViewport();
-  await expect(page.locator(".limits .code")).toContainText("RenewDeadline: 120 * time.Second");
+  await expect(page.locator(".limits .code")).toContainText("renewDeadline = 120 * time.Second");
   await page.getByRole("button", { name: /^Use a lease of .* and a deadline/ }).click();
   await expect(page.locator("#limits-summary")).toContainText("never costs you the lock");
   await expect(page.getByRole("textbox", { name: "RenewDeadline" })).toHaveValue("120");
@@ -64,4 +64,13 @@ test("the length of my work stays when I choose a library, whichever scenario it
   await page.getByRole("combobox", { name: "My service or library" }).selectOption("library=redsync");
   await expect(page.getByRole("textbox", { name: "Length of my job" })).toHaveValue("25");
   await expect(page.locator("#limits-summary")).toContainText("even without a freeze");
+});
+
+test("the run names its library, and only a combination that was run gets code", async ({ page }) => {
+  await open(page, "library=redsync&work=7&ask=lease");
+  await expect(page.getByText("The clients use redsync.")).toBeVisible();
+  await expect(page.locator(".limits .code")).toContainText("redsync.WithTries(");
+  await page.getByRole("combobox", { name: "Redis servers" }).selectOption("3");
+  await expect(page.locator(".limits")).toContainText("We did not run this combination");
+  await expect(page.locator(".limits .code")).toContainText("Redis servers: 3");
 });

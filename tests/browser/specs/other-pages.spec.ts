@@ -19,6 +19,8 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
       await page.goto(name);
       // The sections about each service are alike, and axe would take long for all their cells.
       await page.locator("main > section:nth-of-type(n + 4):not(:has(#clients))").evaluateAll((all) => all.forEach((it) => it.remove()));
+      // So are the groups of cases. The first one stays, and is opened.
+      await page.locator("details.group").evaluateAll((all) => all.forEach((it, index) => (index > 0 ? it.remove() : it.setAttribute("open", ""))));
       // axe would wait for ever for a frame that has not loaded.
       for (const frame of await page.locator("iframe[loading=lazy]").all()) {
         await frame.scrollIntoViewIfNeeded();

@@ -2,10 +2,9 @@
 
 use lock_simulator::analysis::limits::{Limit, Loss, NoLimit, Report};
 use lock_simulator::analysis::search::Search;
-use lock_simulator::library::refusal;
-use lock_simulator::link::{Bounds, Params, Renewal, Starts};
+use lock_simulator::link::{Bounds, Params, Renewal, Starts, schema};
 use lock_simulator::sim::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, OutageForm, OutcomeClass,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, OutcomeClass,
     Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
 };
 use proptest::prelude::any;
@@ -32,6 +31,8 @@ fn locks() -> impl Iterator<Item = Params> {
         "lease=120&renew=off&latency=2420&jitter=3931",
         "workload=leader&lease=1.5&obey=on&again=on&work=3&interval=2.1&deadline=0.35&jitter=250",
         "service=chubby&renew=on&latency=1765.978&jitter=92",
+        "lease=2&renew=work&check=on&work=2.553&hold=2&unlock=early&latency=250",
+        "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
     sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
@@ -114,7 +115,7 @@ fn assert_survives_outage(params: &Params, form: OutageForm, length: Duration, r
 }
 
 fn assert_takes_over(params: &Params, longest: Duration, runs: usize) {
-    for (at, trace) in with_fault(params, Fault::crash(A), runs) {
+    for (at, trace) in with_fault(&Params { tries: None, ..*params }, Fault::crash(A), runs) {
         assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.params));
     }
 }
@@ -192,8 +193,14 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
                 let freeze = Fault::pause(A, length).starting(Start::At(at));
                 let mut trace = run(Params { faults: [freeze].into(), ..lock });
                 // A waiter that is turned away has no lock to lose.
-                let is_refusal =
-                    |kind| matches!(kind, EventKind::Refused { .. } | EventKind::Skipped { .. });
+                let is_refusal = |kind| {
+                    matches!(
+                        kind,
+                        EventKind::Refused { .. }
+                            | EventKind::Skipped { .. }
+                            | EventKind::GaveUp { why: GaveUp::OutOfTries }
+                    )
+                };
                 let first = trace.events.iter().find(|it| it.kind == EventKind::Asked);
                 let waits = first.and_then(Event::client) == Some(B);
                 trace.trace.events.retain(|event| !waits || !is_refusal(event.kind));
@@ -220,15 +227,15 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
 fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
     for params in sample(any_setups()).take(600) {
         let (report, link) = (Report::of(&params), link(&params));
-        let is_met = report.is_met_by(&report.own);
+        let (is_met, is_sound) = (report.is_met_by(&report.own), report.is_sound());
         let fits = |limits| report.is_met_by(limits);
         assert!(report.fitting.as_ref().is_none_or(fits), "{link}");
         let Report { freeze, own, lease, advice, .. } = report;
         let advised = advice.map(|it| it.applied(params));
-        assert_eq!(advised.as_ref().and_then(refusal), None, "{link}");
+        assert!(advised.and_then(|it| it.broken_rule()).is_none(), "{link}");
         if !params.profile().has_lease() {
             assert!(lease.length.is_err(), "{link}");
-        } else if is_met && refusal(&params).is_none() {
+        } else if is_met && is_sound {
             // Only the minimum hold can make the lease longer than one that fits.
             // If the client renews it, the freeze can come during that hold too.
             let hold = advised.map_or(Duration::ZERO, |it| it.hold);
@@ -237,7 +244,9 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
                 && !params.profile().keeps_hold();
             let renewed = params.work_of_a() + freeze + (params.latency + params.jitter) * 8;
             let enough = own.lease.max(if is_renewed { hold + renewed } else { hold });
-            assert!(lease.length.is_ok_and(|it| it <= enough.round_up(seconds(1))), "{link}");
+            let field = params.library().and_then(|it| it.field(&schema::LEASE, &params));
+            let step = field.map_or(seconds(1), |it| it.unit.step());
+            assert!(lease.length.is_ok_and(|it| it <= enough.round_up(step)), "{link}");
         } else if let Some(advice) = advice.filter(|_| !is_met) {
             assert!(advice.lease > own.lease || advice.deadline.is_some(), "{link}");
         }

@@ -1,19 +1,32 @@
 //! The model and its limits, held against the recorded runs of real clients.
 
-use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::LazyLock;
 
-use lock_simulator::analysis::limits::{Limit, NoLimit, Report};
+use lock_simulator::analysis::limits::{Limit, Report, covers};
 use lock_simulator::conformance::clients::{
     Action, Case, Measurement, Prediction, Timeline, tolerance,
 };
+use lock_simulator::conformance::plan;
+use lock_simulator::conformance::sources::Sources;
+use lock_simulator::library::Library;
 use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{Duration, FaultKind, Start, WorkloadKind};
+use lock_simulator::sim::{FaultKind, OutageForm, Start, WorkloadKind};
 
-use crate::support::{at, millis, seconds};
+use crate::support::{A, at, millis, seconds};
 
 pub fn cases() -> Vec<Case> {
     serde_json::from_str(include_str!("../../../conformance/clients.json")).expect("it is in order")
 }
+
+/// Each case with the model's runs.
+static COMPARED: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
+    let predict = |case: Case| {
+        let model = Prediction::of(&setup(&case.query), case.seconds);
+        (case, model)
+    };
+    cases().into_iter().map(predict).collect()
+});
 
 fn setup(link: &str) -> Params {
     let (query, notices) = Query::parse(link);
@@ -21,19 +34,54 @@ fn setup(link: &str) -> Params {
     query.params.settled()
 }
 
-fn covers(limit: Limit, length: Duration) -> bool {
-    limit.length.map_or_else(|why| why == NoLimit::Unbounded, |longest| length <= longest)
+const HOW_TO_MEND: &str = "run `cargo xtask conformance clients --missing`";
+
+#[test]
+fn each_library_has_gone_through_all_cases_that_follow_from_its_entry_and_its_limits() {
+    let record = cases();
+    let planned = Library::all().flat_map(plan::cases);
+    let lacking = planned.filter(|case| !record.iter().any(|known| known.is_same(case)));
+    let lacking: Vec<_> = lacking.map(|case| case.query).collect();
+    assert!(lacking.is_empty(), "{HOW_TO_MEND}: {lacking:#?}");
+}
+
+#[test]
+fn no_program_has_changed_since_its_cases_were_run() {
+    let is_stale = |case: &Case| {
+        let sources = Sources::of(Path::new(env!("CARGO_MANIFEST_DIR")), &case.params());
+        !case.is_run_with(&sources.expect("the program is there").hash())
+    };
+    let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
+    assert!(stale.is_empty(), "{HOW_TO_MEND}: {stale:#?}");
+}
+
+#[test]
+fn the_version_of_each_entry_is_the_one_that_ran() {
+    for case in cases() {
+        let (Some(library), Some(run)) = (case.params().library(), case.runs.last()) else {
+            continue;
+        };
+        assert!(run.programs.contains(library.version), "{}: {}", library.name, run.programs);
+    }
+}
+
+#[test]
+fn each_message_of_an_entry_is_in_the_output_of_a_real_run() {
+    let record = cases();
+    for library in Library::all() {
+        let own = || record.iter().filter(|case| case.params().library() == Some(library));
+        for message in library.messages {
+            assert!(own().any(|case| case.line_with(message).is_some()), "{}", message.text);
+        }
+    }
 }
 
 #[test]
 fn a_case_has_an_explanation_exactly_if_a_run_differs_from_the_model() {
-    let is_wrong = |case: &&Case| {
-        assert!(case.runs.len() >= 3, "{} has too few runs", case.query);
-        let model = Prediction::of(&setup(&case.query), case.seconds);
+    let is_wrong = |(case, model): &&(Case, Prediction)| {
         case.runs.iter().all(|run| model.agrees_with(run)) == case.explanation.is_some()
     };
-    let cases = cases();
-    let wrong: Vec<_> = cases.iter().filter(is_wrong).map(|it| (&it.title, &it.query)).collect();
+    let wrong: Vec<_> = COMPARED.iter().filter(is_wrong).map(|(it, _)| &it.query).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
@@ -41,17 +89,10 @@ fn a_case_has_an_explanation_exactly_if_a_run_differs_from_the_model() {
 #[test]
 fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() {
     let mut lines = Vec::new();
-    for case in cases() {
-        let model = Prediction::of(&setup(&case.query), case.seconds);
+    for (case, model) in COMPARED.iter() {
         for (number, run) in (1..).zip(&case.runs).filter(|(_, run)| !model.agrees_with(run)) {
-            let real = run.timeline.as_ref().expect("no recorded run has failed");
-            let all = model.timelines.iter().chain([real]).flat_map(Timeline::milestones);
             lines.push(format!("{}, run {number}", case.query));
-            for milestone @ (client, action) in all.collect::<BTreeSet<_>>() {
-                let times = || model.timelines.iter().filter_map(|it| it.time(milestone));
-                let (real, model) = (real.time(milestone), times().min().zip(times().max()));
-                lines.push(format!("  {client} {action}: real {real:?}, model {model:?}"));
-            }
+            lines.extend(model.table(run).iter().map(|line| format!("  {line}")));
         }
     }
     insta::assert_snapshot!("known_differences", lines.join("\n"));
@@ -59,29 +100,31 @@ fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() 
 
 #[test]
 fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
+    let mut broken = Vec::new();
     for case in cases() {
         let params = setup(&case.query);
         let Some(fault) = params.setup().faults.first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
         let limits = std::cell::LazyCell::new(|| Report::of(&params).own);
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
-            let next = real.time(('B', Action::Acquires));
-            let is_kept = real.time(('A', Action::Quits)).is_none()
-                && (next.is_none() || real.time(('A', Action::Writes)).is_some());
-            let length = fault.length();
+            let stays = |limit: Limit| real.is_kept() || !covers(limit.length, fault.length());
             let holds = match fault.kind {
                 FaultKind::Crash | FaultKind::Stop | FaultKind::Partition => {
-                    let wait = at(next.unwrap_or(case.seconds * 1_000)).since(start);
-                    covers(limits.takeover, wait.saturating_sub(tolerance(params.workload)))
+                    let next = real.time(('B', Action::Acquires)).unwrap_or(case.seconds * 1_000);
+                    let wait = at(next).since(start).saturating_sub(tolerance(params.workload));
+                    fault.target.client() != Some(A) || covers(limits.takeover.length, wait)
                 }
-                FaultKind::Pause => is_kept || !covers(limits.freeze, length),
-                FaultKind::Outage => is_kept || !covers(limits.outage().1, length),
+                FaultKind::Pause => stays(limits.freeze),
+                FaultKind::Outage => stays(limits.outage_of(OutageForm::Hang)),
+                FaultKind::Refuse => stays(limits.outage_of(OutageForm::Refuse)),
+                FaultKind::Forget => stays(limits.outage_of(OutageForm::Forget)),
                 // The limits say nothing about other faults.
                 _ => true,
             };
-            assert!(holds, "{}: {real:?}", case.query);
+            broken.extend((!holds).then(|| format!("{}: {real:?}", case.query)));
         }
     }
+    assert!(broken.is_empty(), "{broken:#?}");
 }
 
 /// `docs/real-servers.md` lists these.
@@ -97,9 +140,9 @@ fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
     ] {
         let params = setup(link);
         let wait = millis(takeover).saturating_sub(tolerance(params.workload));
-        assert!(covers(Report::of(&params).own.takeover, wait), "{link}");
+        assert!(covers(Report::of(&params).own.takeover.length, wait), "{link}");
     }
-    assert!(!covers(Report::of(&setup(kubernetes)).own.outage().1, seconds(11)));
+    assert!(!covers(Report::of(&setup(kubernetes)).own.outage().1.length, seconds(11)));
 }
 
 #[test]
@@ -112,6 +155,8 @@ fn a_run_differs_if_something_is_early_or_late_or_missing_or_added() {
         model.agrees_with(&Measurement {
             date: String::new(),
             programs: String::new(),
+            hash: None,
+            messages: Vec::new(),
             stall: 0,
             timeline,
         })

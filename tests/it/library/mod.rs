@@ -1,12 +1,15 @@
 //! Settings and advice in the words of a library.
 
-use lock_simulator::analysis::limits::Report;
-use lock_simulator::library::{Library, refusal};
-use lock_simulator::link::{LibraryId, Params, Query};
-use lock_simulator::sim::OutcomeClass;
-use lock_simulator::text::settings::why_refused;
+mod clients;
+mod programs;
 
-use crate::support::{linked, run, seconds};
+use lock_simulator::analysis::limits::Report;
+use lock_simulator::library::{Library, LibraryId};
+use lock_simulator::link::{Params, Query, swapped};
+use lock_simulator::sim::OutcomeClass;
+use lock_simulator::text::library::{printed, why_refused};
+
+use crate::support::{linked, millis, run, seconds};
 
 fn query(link: &str) -> Query {
     let (query, notices) = Query::parse(link);
@@ -15,7 +18,12 @@ fn query(link: &str) -> Query {
 }
 
 fn report(query: &Query) -> Report {
-    Report::with_library(&query.params.settled(), query.library().map(Library::get))
+    Report::of(&query.params.settled())
+}
+
+/// What the page prints for the settings that fit.
+fn code(report: &Report) -> Option<String> {
+    Some(printed(&report.settings()?)?.text)
 }
 
 fn advised(link: &str) -> Params {
@@ -36,8 +44,10 @@ fn a_library_sets_defaults_that_other_keys_override_wherever_they_stand() {
 fn every_field_reads_what_it_prints_and_explains_nonsense() {
     for library in Library::all() {
         let params = library.id.params();
-        for field in library.fields {
-            assert_eq!(field.enter(&field.print(&params), &params), Ok(params), "{}", field.name);
+        for field in library.fields.iter().filter(|it| it.applies(&params)) {
+            let again = field.enter(&field.print(&params), &params).expect(field.name);
+            assert_eq!(again.setup().profile(), params.setup().profile(), "{}", field.name);
+            assert_eq!(field.print(&again), field.print(&params));
             for nonsense in
                 ["", "x", "-1", "PT", "PT5", "P1M", "1h30", "ptä", "30,000", "99999999999999999999"]
             {
@@ -46,7 +56,7 @@ fn every_field_reads_what_it_prints_and_explains_nonsense() {
             }
         }
     }
-    let shedlock = Library::get(LibraryId::ShedLock);
+    let shedlock = LibraryId::ShedLock.entry();
     for text in ["PT1H30M", "\"PT90M\"", "90m", "1h30m", "P0DT90M", "1.5 h", "5_400_000"] {
         let params = shedlock.fields[0].enter(text, &shedlock.id.params()).expect(text);
         assert_eq!(shedlock.fields[0].print(&params), "PT1H30M");
@@ -60,13 +70,15 @@ fn settings_that_a_library_refuses_stay_and_get_its_rule_and_the_advice_keeps_th
         ("service=kubernetes&workload=leader&deadline=9", "below LeaseDuration, 5 s"),
         ("library=client-go&interval=9", "1.2 times RetryPeriod"),
         ("library=shedlock&hold=20m", "not be above lockAtMostFor"),
+        ("library=shedlock&lease=20&renew=on", "must be at least 30 s"),
+        ("library=patroni&lease=25", "at least loop_wait + 2 × retry_timeout, 30 s"),
     ] {
         assert_eq!(query(link).print(), link);
         assert!(
             why_refused(&query(link).params.settled()).is_some_and(|it| it.contains(rule)),
             "{link}"
         );
-        assert_eq!(refusal(&advised(link)), None, "{link}");
+        assert_eq!(why_refused(&advised(link)), None, "{link}");
     }
 }
 
@@ -79,27 +91,27 @@ fn the_advice_for_every_library_fits_and_is_final() {
             first.advice.unwrap_or_else(|| panic!("{}", library.id.word())).applied(own.params);
         let second = report(&Query { params, ..own });
         assert!(second.is_met_by(&second.own), "{}", library.id.word());
-        assert_eq!((second.offer(), second.code()), (None, Some(library.code(&params))));
+        assert_eq!((second.offer(), code(&second)), (None, printed(&params).map(|it| it.text)));
     }
 }
 
 #[test]
 fn the_settings_for_problems_on_call_mend_their_runs() {
-    for (link, code) in [
-        ("library=client-go&scenario=outage&pause=60", "RenewDeadline: 120 * time.Second"),
+    for (link, line) in [
+        ("library=client-go&scenario=outage&pause=60", "renewDeadline = 120 * time.Second"),
         (
             "library=client-go&scenario=outage&pause=60&down=refuse",
-            "RenewDeadline: 61 * time.Second",
+            "renewDeadline = 61 * time.Second",
         ),
         (
             "library=shedlock&scenario=late&pause=3m&every=24h&lease=2h",
             "\"PT2H\", lockAtLeastFor = \"PT3M1S\"",
         ),
         ("library=redis-py&lease=30&work=40", "timeout=49,"),
-        ("library=redisson&pause=31&work=60", "setLockWatchdogTimeout(47000);"),
+        ("library=redisson&pause=31&work=60", "setLockWatchdogTimeout(49000);"),
     ] {
-        let found = report(&query(link)).code().expect(link);
-        assert!(found.contains(code), "{found}");
+        let found = code(&report(&query(link))).expect(link);
+        assert!(found.contains(line), "{found}");
         assert!(linked(link).outcome.class() < OutcomeClass::Protected, "{link}");
         assert_eq!(run(advised(link)).outcome.class(), OutcomeClass::Safe, "{link}");
     }
@@ -139,7 +151,7 @@ fn settings_that_work_are_not_shortened_without_a_reason() {
         assert_eq!(report(&query(link)).offer(), None, "{link}");
     }
     assert_eq!(advised("library=shedlock").lease, seconds(600));
-    let margin = report(&query("library=redis-py&lease=60&work=40")).code();
+    let margin = code(&report(&query("library=redis-py&lease=60&work=40")));
     assert!(margin.is_some_and(|it| it.contains("timeout=60")));
     let longer = advised("library=client-go&lease=120&deadline=107&interval=26&pause=100");
     assert_eq!(longer.deadline, Some(seconds(107)));
@@ -192,22 +204,6 @@ fn settings_are_not_said_to_fit_if_the_second_email_stays() {
 }
 
 #[test]
-fn copied_settings_name_what_the_library_does_not_do_by_itself() {
-    let code = |link| report(&query(link)).code().expect(link);
-    for (link, duty) in [
-        (
-            "library=redis-py&lease=30&renew=on&work=40",
-            "# Your own code must renew the lock every 10 s.",
-        ),
-        ("library=redisson&interval=1", "// Your own code must renew the lock every 1 s."),
-        ("library=laravel&hold=20", "// Your own code must keep the lock for at least 20 s."),
-    ] {
-        assert_eq!(code(link).lines().next(), Some(duty));
-    }
-    assert!(Library::all().all(|it| !it.code(&it.id.params()).contains("Your own code")));
-}
-
-#[test]
 fn an_impossible_lease_falls_back_to_that_of_the_library() {
     let (query, notices) = Query::parse("library=client-go&lease=none");
     assert_eq!(query.print(), "library=client-go");
@@ -231,4 +227,43 @@ fn the_advised_lease_of_a_job_covers_the_readers_minimum_hold() {
         assert_eq!((params.lease, run(params).outcome.duplicates), (params.hold, 0), "{link}");
         assert!(!report(&query(link)).summary().1.contains("No lease prevents"), "{link}");
     }
+}
+
+#[test]
+fn a_comparison_keeps_the_library_of_each_run_when_it_is_swapped() {
+    let both = query("library=curator&workload=leader&scenario=failover&compare=service:etcd");
+    let swap = |it: &Query| query(&swapped(it).expect("there are two runs").print());
+    assert!(both.print().ends_with("compare=service:etcd"), "{}", both.print());
+    assert_eq!(swap(&swap(&both)).setup(), both.setup());
+}
+
+#[test]
+fn the_settings_that_fit_let_a_leader_that_is_cut_off_stop_before_the_next_one_leads() {
+    for link in [
+        "shutdown=release",
+        "shutdown=release&lease=66&deadline=61",
+        "shutdown=release&lease=22&deadline=20&interval=1",
+        "shutdown=release&lease=137&deadline=107&interval=26",
+        "deadline=14&interval=5",
+    ] {
+        let link = format!("library=client-go&{link}");
+        let settings = report(&query(&link)).settings().expect(&link);
+        let after_renewal = settings.interval.unwrap_or_default() + millis(200);
+        let faults =
+            query(&format!("scenario=custom&faults=cut:A-service:{after_renewal}")).params.faults;
+        for seed in 0..30 {
+            let overlap = run(Params { faults, seed, ..settings }).outcome.work_overlap;
+            assert!(overlap.is_zero(), "{link}");
+        }
+    }
+}
+
+#[test]
+fn the_settings_that_fit_have_enough_tries_and_a_server_that_grants_the_session() {
+    for link in ["library=node-redlock&work=3", "library=redsync&work=7&clients=4"] {
+        let settings = report(&query(link)).settings().expect(link);
+        assert_eq!(run(settings).outcome.class(), OutcomeClass::Safe, "{link}");
+    }
+    let found = code(&report(&query("library=curator&pause=70"))).expect("a lease fits");
+    assert!(found.contains("maxSessionTimeout=") && !found.contains("=40000"), "{found}");
 }

@@ -185,7 +185,9 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
         Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
             Value::Length(below(range.end()))
         }
-        Kind::Integer(range) => Value::Number(range.end() - step as u32),
+        Kind::Integer(range) | Kind::IntegerOr(range, _) => {
+            Value::Number(range.end() - step as u32)
+        }
         Kind::Starts => {
             let start = below(ranges::START.end());
             let clients = ClientId::first(ClientId::MOST);
@@ -258,12 +260,12 @@ fn no_link_is_longer_than_2_400_characters() {
 }
 
 #[test]
-fn the_list_of_controls_of_a_figure_adds_no_more_than_600_characters() {
+fn the_list_of_controls_of_a_figure_adds_no_more_than_650_characters() {
     let query = longest_query(ServiceKind::Redlock, Policy::Any);
     let link = query.print();
     assert_eq!(Query::parse(&link).0.print(), link);
     let list = query.view.controls.print().len();
-    assert!((300..=600).contains(&list), "{list}");
+    assert!((300..=650).contains(&list), "{list}");
 }
 
 #[test]

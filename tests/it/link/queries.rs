@@ -1,8 +1,9 @@
 //! Links with any text: reading them never fails, and a printed query is read back as the same.
 
 use crate::support::{custom_setups, setups};
+use lock_simulator::library::LibraryId;
 use lock_simulator::link::{
-    Ask, Controls, KEYS, Kind, LONGEST, LibraryId, Notice, Query, Quiz, Scenario, Subject,
+    Ask, Controls, KEYS, Kind, LONGEST, Notice, Params, Query, Quiz, Scenario, Subject,
     ThemeChoice, View, control_names,
 };
 use lock_simulator::sim::{Duration, ServiceKind, Trace};
@@ -170,8 +171,9 @@ proptest! {
         ask in proptest::option::of(questions()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
-        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.params().service == given.service);
-        let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible, library };
+        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.entry().service == given.service);
+        let view = View { embed, theme, t, controls, quiz, ask, compare: None, present, exercise, impossible };
+        let given = Params { library, ..given };
         let query = Query { params: given, view };
         let (again, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());
@@ -370,6 +372,6 @@ fn the_work_of_a_moves_into_the_key_that_another_scenario_has_for_it() {
     let [overrun, library] =
         ["scenario=overrun&pause=25", "library=redsync"].map(|it| Query::parse(it).0.params);
     let moved = library.with_work_of_a(overrun.work_of_a());
-    assert_eq!(Query::from(moved).print(), "service=redlock&lease=8&work=25");
+    assert_eq!(Query::from(moved).print(), "library=redsync&work=25");
     assert_eq!(overrun.with_work_of_a(moved.work_of_a()), overrun);
 }

@@ -53,6 +53,11 @@ const LINKS: &[&str] = &[
     "library=redsync",
     "library=laravel",
     "library=curator",
+    "library=etcd",
+    "library=patroni",
+    "library=curator&maxsession=60&pause=50",
+    "library=laravel&scenario=late&once=on",
+    "service=redlock&nodes=1&tries=3",
 ];
 
 /// What a link means: each key that is not at its default, and how the run ends. For the empty

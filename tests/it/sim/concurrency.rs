@@ -10,8 +10,7 @@ use super::production::remedy;
 use crate::support::{link, linked, run, said, sample, spans_of, workload_setups};
 
 const OVERRUN: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
-const TWO_LEADERS: &str =
-    "library=curator&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
+const TWO_LEADERS: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
 
 #[test]
 fn a_job_that_outlasts_its_lock_runs_beside_the_next_one() {

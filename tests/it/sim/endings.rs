@@ -105,8 +105,9 @@ fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to
 
 #[test]
 fn a_leader_goes_on_writing_in_the_scenario_of_a_partition() {
-    let scenario = linked("library=curator&workload=leader&scenario=partition&pause=100");
-    let custom = "library=curator&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";
+    let scenario =
+        linked("service=zookeeper&lease=60&workload=leader&scenario=partition&pause=100");
+    let custom = "service=zookeeper&lease=60&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";
     assert_eq!(scenario.events, linked(custom).events);
     assert_eq!(scenario.outcome.class(), OutcomeClass::Corrupted);
 }

@@ -151,8 +151,7 @@ fn every_element_of_the_page_is_closed() {
 #[test]
 fn the_table_says_which_services_had_only_selected_cases() {
     let text = tried(&whole(), &cases());
-    let partly =
-        "For Kubernetes, PostgreSQL, ShedLock’s rules in our own SQL and Consul, we ran only";
+    let partly = "For Kubernetes, PostgreSQL, ShedLock and Consul, we ran only";
     assert!(text.contains(partly), "{text}");
     assert_eq!(text.matches("We did not run").count(), 1);
     assert!(tried(&whole(), &[]).contains("We did not run Consul."));

@@ -222,9 +222,13 @@ fn every_symptom_has_a_run_with_a_harm_and_every_fix_a_run_without_one() {
 }
 
 #[test]
-fn the_messages_of_every_library_lead_to_one_symptom() {
-    for library in Library::all() {
-        let found = SYMPTOMS.iter().filter(|it| it.libraries.contains(&library.id.word()));
-        assert_eq!(found.count(), 1, "{}", library.id.word());
+fn each_message_of_a_library_stands_under_its_symptom_with_a_real_run_that_caused_it() {
+    let page = super::generated("incidents.html").replace("&#39;", "'");
+    for message in Library::all().flat_map(|library| library.messages) {
+        let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom));
+        let shown = format!("<samp>{}</samp>", message.text);
+        let (_, after) = symptom.and_then(|it| it.split_once(&shown)).expect(message.text);
+        let causes = after.split("</p>").next().unwrap_or_default();
+        assert!(causes.contains("<a href=\"./?library="), "{}", message.text);
     }
 }

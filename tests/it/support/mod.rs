@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 use lock_simulator::analysis::search::Scope;
 use lock_simulator::analysis::{Run, explain};
-use lock_simulator::link::{Bounds, Params, Query};
+use lock_simulator::link::{Bounds, Key, Params, Query};
 use lock_simulator::sim::{
     ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Policy, ServiceKind, Span, SpanKind,
     Time, Token, Trace, WorkloadKind, Write,
@@ -209,7 +209,9 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 /// Random runs with every key that are short enough for a search without shortcuts.
 pub fn search_bases() -> impl Iterator<Item = Params> {
     // A search leaves out the fault of a scenario, and with it the form of an outage.
-    let bases = sample(random::small_setups_with(|key| key.name != "down"))
+    // `search_agrees.rs` has links of its own for the keys of libraries.
+    let is_drawn = |key: &Key| !["down", "maxsession", "tries", "once"].contains(&key.name);
+    let bases = sample(random::small_setups_with(is_drawn))
         .map(|params| lock_simulator::analysis::search::base(&params));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |params: &Params| {

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use lock_simulator::library::LibraryId;
 use lock_simulator::link::{
     ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
     Starts, TokenSource, Value, policies, ranges,
@@ -230,6 +231,9 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
         }
         Kind::Millis(range) => or_default(short(range, 300)),
         Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
+        Kind::IntegerOr(range, _) => {
+            or_default((*range.start()..40).prop_map(Value::Number).boxed())
+        }
         Kind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
             .prop_map(|list| Value::Faults(FaultList::of(list).expect("there is room")))
             .boxed(),
@@ -263,7 +267,13 @@ pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Pa
 
 /// Setups of all kinds but the long ones.
 pub fn any_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL), small_setups(), workload_setups()]
+    prop_oneof![
+        setups(),
+        custom_setups(ServiceKind::ALL),
+        small_setups(),
+        workload_setups(),
+        library_setups()
+    ]
 }
 
 prop_compose! {
@@ -300,4 +310,23 @@ pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> 
     std::iter::repeat_with(move || {
         strategy.new_tree(&mut runner).expect("there is a value").current()
     })
+}
+
+prop_compose! {
+    /// The clients of every library, with their own defaults but a short lease, in any trouble.
+    fn library_setups()(
+        library in choice(LibraryId::ALL),
+        other in workload_setups(),
+        [keeps_workload, renews] in any::<[bool; 2]>(),
+    ) -> Params {
+        let Params { scenario, faults, pause, down, work, every, clients, seed, shutdown, .. } = other;
+        let own = library.params();
+        Params {
+            workload: if keeps_workload { own.workload } else { other.workload },
+            renew: if renews { Renewal::On } else { own.renew },
+            lease: own.lease.min(Duration::from_secs(if own.deadline.is_some() { 30 } else { 6 })),
+            scenario, faults, pause, down, work, every, clients, seed, shutdown,
+            ..own
+        }.settled()
+    }
 }

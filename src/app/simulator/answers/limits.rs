@@ -8,17 +8,17 @@ use crate::app::shared::browser;
 use crate::app::shared::clipboard::copy;
 use crate::app::shared::page::{Change, Page};
 use crate::app::simulator::live::Live;
-use crate::library::Library;
 use crate::link::{Params, Query};
+use crate::text::library::{Printed, printed};
 use crate::text::limits::{ASSUMPTIONS, Row};
 use crate::text::seconds;
 
 /// It takes one step. As a task, it waits until the reader has stopped dragging.
 impl Task for Report {
-    type Input = (Params, Option<&'static Library>);
+    type Input = Params;
 
-    fn begin((params, library): &Self::Input) -> Report {
-        Report::with_library(params, *library)
+    fn begin(params: &Params) -> Report {
+        Report::of(params)
     }
 
     fn advance(&mut self, _: u64) -> bool {
@@ -34,9 +34,7 @@ impl Task for Report {
 #[component]
 pub fn Limits(page: Page) -> impl IntoView {
     // The first report is made at once, for the static HTML. The task begins with the first change.
-    let input = move || {
-        page.query.with(|query| (query.params.settled(), query.library().map(Library::get)))
-    };
+    let input = move || page.query.with(|query| query.params.settled());
     let initial = untrack(input);
     let params = Memo::new(move |before: Option<&Option<_>>| {
         Some(input()).filter(|now| *now != initial || before.is_some_and(Option::is_some))
@@ -47,7 +45,11 @@ pub fn Limits(page: Page) -> impl IntoView {
     let shown = RwSignal::new(None::<Query>);
     Effect::watch(move || report.track(), move |(), _, _| shown.set(None), false);
     let is_bad = move || {
-        report.with(|report| !report.is_met_by(&report.own) || report.own.loss.is_expected())
+        report.with(|report| {
+            !report.is_met_by(&report.own)
+                || report.own.loss.is_expected()
+                || !report.stops_in_time()
+        })
     };
     view! {
         <div class="limits" aria-busy=move || work.is_stale.get().to_string()>
@@ -63,7 +65,7 @@ pub fn Limits(page: Page) -> impl IntoView {
                 <span class="small">"Press an answer to watch the run at that limit."</span>
                 <UseLease page report />
             </p>
-            {move || report.read().code().map(|code| view! { <Settings code caption=report.read().code_caption() /> })}
+            {move || report.read().settings().as_ref().and_then(printed).map(|printed| view! { <Settings printed caption=report.read().code_caption() /> })}
             <p class="small">{ASSUMPTIONS}</p>
         </div>
     }
@@ -71,13 +73,15 @@ pub fn Limits(page: Page) -> impl IntoView {
 
 /// The settings that fit, to copy.
 #[component]
-fn Settings(code: String, caption: &'static str) -> impl IntoView {
-    let (says, copied) = (RwSignal::new(String::new()), code.clone());
+fn Settings(printed: Printed, caption: &'static str) -> impl IntoView {
+    let Printed { text, origin, is_code } = printed;
+    let (says, copied) = (RwSignal::new(String::new()), text.clone());
+    let action = if is_code { "Copy the code" } else { "Copy the settings" };
     view! {
-        <p>{caption}</p>
+        <p>{caption} " " {origin} " " {is_code.then(|| view! { <a href="conformance.html#clients">"See the real runs"</a> })}</p>
         <div class="snippet">
-            <pre class="code">{code}</pre>
-            <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy the settings"</button>
+            <pre class="code" tabindex="0">{text}</pre>
+            <button class="txt line" on:click=move |_| copy(copied.clone(), says)>{action}</button>
         </div>
         <p class="small" role="status">{says}</p>
     }

@@ -78,7 +78,9 @@ impl Connections {
                 self.disconnect(client, context);
                 Reply::Released
             }
-            Request::Confirm(_) | Request::Get | Request::Swap { .. } => return,
+            Request::Claim(..) | Request::Confirm(_) | Request::Get | Request::Swap { .. } => {
+                return;
+            }
         };
         self.reply(client, reply, context);
     }

@@ -5,10 +5,11 @@
 //! server is a majority of one.
 
 use crate::sim::context::Context;
-use crate::sim::event::EventKind;
+use crate::sim::event::{EventKind, GaveUp};
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
-use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
+use crate::sim::node::{ClientId, LockValue, Node, Period, ServerId, Token};
+use crate::sim::protocol::library::AfterFailure;
 use crate::sim::protocol::options::{
     LockEvent, LockOptions, RenewDeadline, answer_timeout, at_least_a_round_trip,
 };
@@ -50,11 +51,22 @@ pub struct KeyLock {
     value: Option<LockValue>,
     round: Option<Round>,
     renew_at: Option<Time>,
+    /// How many more tries it has, if they are counted.
+    tries_left: Option<u32>,
+    /// The period that it claims with the key, if the lock is granted only once for each.
+    claims: Option<Period>,
 }
 
 impl KeyLock {
     /// The protocol of a client that has not asked yet.
     pub fn new(id: ClientId, rules: KeyRules, servers: u8, options: LockOptions) -> KeyLock {
+        let library = options.library;
+        let rules = KeyRules {
+            timeout: library.timeout.unwrap_or(rules.timeout),
+            insists: rules.insists && !library.leaves_key,
+            cleans_up: rules.cleans_up && !library.leaves_key,
+            ..rules
+        };
         KeyLock {
             id,
             options,
@@ -65,6 +77,8 @@ impl KeyLock {
             value: None,
             round: None,
             renew_at: None,
+            tries_left: rules.polling.tries.filter(|_| options.waits),
+            claims: None,
         }
     }
 
@@ -73,9 +87,15 @@ impl KeyLock {
         self.options.lease.saturating_sub(self.rules.drift_allowance)
     }
 
+    /// Its next try is for the job of this period.
+    pub fn begin_period(&mut self, period: Period) {
+        self.claims = self.rules.is_once_per_period.then_some(period);
+    }
+
     /// Asks all servers for the lock.
     pub fn ask(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Asked);
+
         self.put(Purpose::Acquire, context);
     }
 
@@ -105,6 +125,13 @@ impl KeyLock {
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         match timer {
+            Timer::Renew
+                if self.renew_at.is_some_and(|at| at < context.now)
+                    && !self.options.library.wake_delay.is_zero() =>
+            {
+                self.schedule_renewal(context.now + self.options.library.wake_delay, context);
+                None
+            }
             // A timer that fired during a pause is late, and counts all the same.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
                 self.renew_at = None;
@@ -176,10 +203,13 @@ impl KeyLock {
                 if self.servers > 1 || !all_answered && self.rules.cleans_up || won > 0 {
                     self.send(Purpose::Release, context);
                 }
-                let Polling { retry, is_unlucky } = self.rules.polling;
-                let retry_in =
-                    retry + if is_unlucky { retry / 4 } else { context.random.up_to(retry / 4) };
-                Some(LockEvent::Refused { won, answered, retry_in })
+                self.tries_left = self.tries_left.map(|left| left.saturating_sub(1));
+                Some(match self.tries_left {
+                    Some(0) => LockEvent::WaitFailed(GaveUp::OutOfTries),
+                    Some(_) | None => {
+                        LockEvent::Refused { won, answered, retry_in: self.draw_wait(context) }
+                    }
+                })
             }
             Purpose::Renew if good => {
                 self.on_lease(round.asked, context);
@@ -191,10 +221,13 @@ impl KeyLock {
                 Some(LockEvent::Lost { assumed: false })
             }
             Purpose::Renew => {
-                self.schedule_renewal(
-                    round.asked + answer_timeout(self.options.longest_trip),
-                    context,
-                );
+                let wait = match self.options.library.after_failure {
+                    AfterFailure::Repeat => answer_timeout(self.options.longest_trip),
+                    AfterFailure::RepeatAfter(wait) => wait,
+                    AfterFailure::NextInterval(least) => least.max(self.options.interval),
+                    AfterFailure::Stop => return None,
+                };
+                self.schedule_renewal(round.asked + wait, context);
                 None
             }
             Purpose::Release if all_answered || !self.rules.insists => Some(LockEvent::Released),
@@ -203,6 +236,16 @@ impl KeyLock {
                 None
             }
         }
+    }
+
+    /// The wait until its next try.
+    fn draw_wait(&self, context: &mut Context) -> Duration {
+        let Polling { retry, is_unlucky, .. } = self.rules.polling;
+        let (least, spread) = match self.options.library.retry_jitter {
+            Some(jitter) => (retry.saturating_sub(jitter), retry.min(jitter) + jitter),
+            None => (retry, retry / 4),
+        };
+        least + if is_unlucky { spread } else { context.random.up_to(spread) }
     }
 
     /// A request that was sent at `asked` has brought a whole lease.
@@ -238,7 +281,9 @@ impl KeyLock {
         let value =
             *self.value.get_or_insert_with(|| LockValue::new(context.random.bits(), self.id));
         let request = match purpose {
-            Purpose::Acquire => Request::Acquire(value),
+            Purpose::Acquire => {
+                self.claims.map_or(Request::Acquire(value), |it| Request::Claim(value, it))
+            }
             Purpose::Renew => Request::Renew(value),
             Purpose::Release => Request::Release(value),
         };

@@ -11,7 +11,7 @@ use crate::sim::event::{Ended, EventKind};
 use crate::sim::event_queue::Scheduled;
 use crate::sim::fault::{FaultKind, Target};
 use crate::sim::message::{Message, Reply, Request};
-use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
+use crate::sim::node::{ClientId, LockValue, Node, Period, ServerId, Token};
 use crate::sim::protocol::rules::{KeyRules, ReleaseMode, RenewMode};
 use crate::sim::time::{Duration, Time};
 
@@ -41,6 +41,8 @@ struct Memory {
     key: Option<StoredKey>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
+    /// The last period that was claimed.
+    claimed: Option<Period>,
 }
 
 /// The replica of a single server, which hears of everything some time later.
@@ -80,6 +82,9 @@ pub struct Keys {
     holder: Option<ClientId>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
+
+    /// The last period that was claimed.
+    claimed: Option<Period>,
     release: ReleaseMode,
     extend: RenewMode,
     replica: Option<Replica>,
@@ -92,7 +97,7 @@ impl Keys {
     /// This many servers, without keys.
     pub fn new(rules: KeyRules, servers: u8, clients: u8, ttl: Duration, hold: Duration) -> Keys {
         let next_token = rules.counts.then_some(Token::FIRST);
-        let known = Memory { key: None, next_token };
+        let known = Memory { key: None, next_token, claimed: None };
         Keys {
             servers: vec![Server::default(); usize::from(servers)],
             ttl,
@@ -103,6 +108,8 @@ impl Keys {
             ],
             holder: None,
             next_token,
+
+            claimed: None,
             release: rules.release,
             extend: rules.extend,
             replica: rules.lag.map(|lag| Replica { lag, known, on_its_way: Vec::new() }),
@@ -125,7 +132,8 @@ impl Keys {
         }
         self.check(to, context);
         let reading = self.reading(to, client, context.now);
-        if let Request::Acquire(_) = request {
+        let period = if let Request::Claim(_, period) = request { Some(period) } else { None };
+        if let Request::Acquire(_) | Request::Claim(..) = request {
             self.end_if_over(to, reading, context);
         }
         let (gone, release, extend) = (self.expiry(reading), self.release, self.extend);
@@ -135,14 +143,17 @@ impl Keys {
         };
         let own = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
-            Request::Acquire(value) if server.key.is_none() => {
+            Request::Acquire(value) | Request::Claim(value, _)
+                if server.key.is_none() && (period.is_none() || period > self.claimed) =>
+            {
+                self.claimed = self.claimed.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
                 self.set_key(to, client, value, token, context);
                 Reply::Granted(token)
             }
             Request::Get | Request::Swap { .. } | Request::Close => return,
-            Request::Acquire(_) | Request::Confirm(_) => Reply::Refused,
+            Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => Reply::Refused,
             Request::Renew(value) if server.key.is_none() && extend == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
                 Reply::Renewed { holds: true }
@@ -211,7 +222,7 @@ impl Keys {
         if lost.map(|key| key.value) != key.map(|key| key.value) {
             self.key_gone(PRIMARY, Ended::Forgotten, context);
         }
-        self.next_token = known.next_token;
+        (self.next_token, self.claimed) = (known.next_token, known.claimed);
         self.remember(PRIMARY, key, context);
         if was_down {
             context.emit(Node::Server(PRIMARY), EventKind::ServerUp);
@@ -256,7 +267,8 @@ impl Keys {
     fn replicate(&mut self, context: &Context) {
         let key = self.servers.first().and_then(|server| server.key);
         if let Some(replica) = &mut self.replica {
-            replica.emit(context.now, Memory { key, next_token: self.next_token });
+            let (next_token, claimed) = (self.next_token, self.claimed);
+            replica.emit(context.now, Memory { key, next_token, claimed });
         }
     }
 
@@ -269,17 +281,22 @@ impl Keys {
         if server.down == 1 {
             context.emit(Node::Server(id), EventKind::ServerDown { down });
         }
-        self.next_token = self.next_token.map(|_| Token::FIRST);
+        self.reset_other_keys();
         self.key_gone(id, Ended::Forgotten, context);
     }
 
     /// All servers restart, and have lost their keys and their counter. A replica follows them.
     pub fn forget(&mut self, context: &mut Context) {
-        self.next_token = self.next_token.map(|_| Token::FIRST);
+        self.reset_other_keys();
         for id in ServerId::first(self.servers.len() as u8) {
             self.key_gone(id, Ended::Forgotten, context);
         }
         self.replicate(context);
+    }
+
+    /// Forgets what a server stores beside the lock.
+    fn reset_other_keys(&mut self) {
+        (self.next_token, self.claimed) = (self.next_token.map(|_| Token::FIRST), None);
     }
 
     /// Deletes a client's key on every server.

@@ -16,6 +16,10 @@ use crate::sim::time::{Duration, Time};
 enum Role {
     Candidate,
     Holder,
+    /// Its deadline is over, but it leads on while it reads the record for its release.
+    Resigning {
+        until: Time,
+    },
     GivenUp,
     Releasing,
 }
@@ -105,9 +109,18 @@ impl RecordLock {
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         let now = context.now;
         if self.deadline.has_passed(now) {
-            (self.role, self.asked) = (Role::GivenUp, None);
             self.stop_renewing();
-            return Some(LockEvent::Lost { assumed: self.own_record().is_some() });
+            if !self.options.releases_when_cancelled {
+                return self.give_up();
+            }
+            let until = now + self.options.request_timeout;
+            self.role = Role::Resigning { until };
+            context.set_timer(self.id, until, Timer::Deadline);
+            self.read(context);
+            return None;
+        }
+        if matches!(self.role, Role::Resigning { until } if until <= now) {
+            return self.give_up_without_release();
         }
         if timer == Timer::Renew && self.renew_at.take_if(|at| *at <= now).is_some() {
             self.deadline.start(self.id, &self.options, context);
@@ -145,6 +158,10 @@ impl RecordLock {
                 *self.stalled_until.insert((asked + self.options.request_timeout).max(context.now));
             context.set_timer(self.id, until, Timer::RoundOver(asked));
             return None;
+        }
+        if matches!(self.role, Role::Resigning { .. }) && self.asked == Some(asked) {
+            let is_refused = reply == Reply::Unavailable;
+            return if is_refused { self.give_up_without_release() } else { self.give_up() };
         }
         let fits = reply == Reply::Unavailable
             || (reply == Reply::Released) == (self.role == Role::Releasing);
@@ -195,6 +212,18 @@ impl RecordLock {
         }
     }
 
+    fn give_up(&mut self) -> Option<LockEvent> {
+        (self.role, self.asked) = (Role::GivenUp, None);
+        Some(LockEvent::Lost { assumed: self.own_record().is_some() })
+    }
+
+    /// The read before its release has failed, and so the release has.
+    fn give_up_without_release(&mut self) -> Option<LockEvent> {
+        let lost = self.give_up();
+        self.observed = None;
+        lost
+    }
+
     fn own_record(&self) -> Option<Observed> {
         self.observed.filter(|record| record.holder.is_some() && record.holder == self.identity)
     }
@@ -220,6 +249,11 @@ impl RecordLock {
             }
             Role::Holder | Role::GivenUp => {
                 self.schedule_renewal(self.tried + self.options.interval, context);
+                None
+            }
+            // The message was lost, and TCP sends it again.
+            Role::Resigning { .. } => {
+                self.read(context);
                 None
             }
             Role::Releasing => Some(LockEvent::Released),

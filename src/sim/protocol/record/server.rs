@@ -73,7 +73,11 @@ impl Record {
                 }
                 Reply::Released
             }
-            Request::Acquire(_) | Request::Confirm(_) | Request::Renew(_) | Request::Close => {
+            Request::Acquire(_)
+            | Request::Claim(..)
+            | Request::Confirm(_)
+            | Request::Renew(_)
+            | Request::Close => {
                 return;
             }
         };

@@ -1,7 +1,7 @@
 //! The client’s side of a lock with a queue: etcd, ZooKeeper, Chubby and Consul.
 
 use crate::sim::context::Context;
-use crate::sim::event::{EventKind, Skip};
+use crate::sim::event::{EventKind, GaveUp, Skip};
 use crate::sim::event_queue::Timer;
 use crate::sim::message::{Message, Reply, Request};
 use crate::sim::node::{ClientId, LockValue, Node, ServerId, Token};
@@ -48,8 +48,8 @@ pub struct SessionLock {
     /// When the next renewal is due, or the repetition of one that was not answered. There is
     /// none if the client does not look after its session any more.
     renew_at: Option<Time>,
-    /// Whether the client was told that it has lost touch.
-    in_doubt: bool,
+    /// Since when the client knows that it has lost touch.
+    doubt_since: Option<Time>,
     /// When it heard that it holds the lock.
     held_since: Time,
     /// When it connected to the service last.
@@ -76,7 +76,7 @@ impl SessionLock {
             heard_at: Time::ZERO,
             renewal_asked: None,
             renew_at: None,
-            in_doubt: false,
+            doubt_since: None,
             held_since: Time::ZERO,
             connected_at: Time::ZERO,
             reconnect_at: None,
@@ -155,10 +155,9 @@ impl SessionLock {
                 self.release(context);
                 None
             }
-            Timer::Doubt if self.renew_at.is_some() && !self.in_doubt => {
+            Timer::Doubt if self.renew_at.is_some() && self.doubt_since.is_none() => {
                 let is_due = self.doubt_at().is_some_and(|due| due <= now);
-                self.in_doubt = self.stage == SessionState::Holding && is_due;
-                self.in_doubt.then_some(LockEvent::InDoubt)
+                if is_due { self.begin_to_doubt(context) } else { None }
             }
             Timer::RoundOver(_)
                 if self.stage == SessionState::Asking
@@ -182,6 +181,9 @@ impl SessionLock {
         if self.is_silent(context.now) {
             return self.disconnect(context);
         }
+        if self.options.library.is_deadline_final && self.deadline.has_passed(context.now) {
+            return self.on_timer(Timer::Deadline, context);
+        }
         match message {
             Message::Reply { reply: Reply::Unavailable, .. }
                 if self.stage == SessionState::Asking && !self.options.waits =>
@@ -192,7 +194,7 @@ impl SessionLock {
                 self.on_refusal(context)
             }
             Message::PredecessorGone if self.stage == SessionState::Queued => {
-                self.confirm(context);
+                self.take_turn(context);
                 None
             }
             Message::Reply { reply, asked } => self.on_reply(reply, asked, context),
@@ -217,7 +219,7 @@ impl SessionLock {
                 let waited = self.stage != SessionState::Asking;
                 self.stage = SessionState::Holding;
                 self.held_since = context.now;
-                if !waited {
+                if !waited || self.doubt_since.is_some() {
                     self.on_session_alive(asked, context);
                     self.schedule_renewal(context);
                 } else if self.renew_at.is_some() {
@@ -285,7 +287,7 @@ impl SessionLock {
         }
         // A client that was out of touch for a moment may have missed that its turn has come.
         if self.stage == SessionState::Queued && holds {
-            self.confirm(context);
+            self.take_turn(context);
         }
         // A client that asked for the lock again when it was gone is in the queue once more.
         if self.stage == SessionState::Holding && !holds && asked >= self.held_since {
@@ -299,7 +301,7 @@ impl SessionLock {
     fn on_session_alive(&mut self, asked: Time, context: &mut Context) {
         (self.alive_at, self.heard_at, self.refused_since) = (asked, context.now, None);
         self.deadline.clear();
-        if std::mem::take(&mut self.in_doubt) {
+        if self.doubt_since.take().is_some() {
             context.emit(Node::Client(self.id), EventKind::BackInTouch);
         }
         if let Some(doubt) = self.doubt_at() {
@@ -315,7 +317,22 @@ impl SessionLock {
 
     /// When it assumes that the session is lost.
     fn given_up_at(&self) -> Time {
-        self.rules.given_up.after(self.alive_at, self.heard_at, self.options.lease)
+        let usual = self.rules.given_up.after(self.alive_at, self.heard_at, self.options.lease);
+        let counts = |since: &Time| self.options.library.times_loss_from_doubt && *since < usual;
+        self.doubt_since.filter(counts).map_or(usual, |since| since + self.options.lease)
+    }
+
+    /// Tells a holder that it has lost touch, unless it knows that.
+    fn begin_to_doubt(&mut self, context: &mut Context) -> Option<LockEvent> {
+        if self.stage != SessionState::Holding || self.doubt_since.is_some() {
+            return None;
+        }
+        let before = self.given_up_at();
+        self.doubt_since = Some(context.now);
+        if self.given_up_at() != before {
+            context.set_timer(self.id, self.given_up_at(), Timer::GiveUp);
+        }
+        Some(LockEvent::InDoubt)
     }
 
     /// Whether a library that looks after its connection has heard nothing on it for too long. One
@@ -336,12 +353,11 @@ impl SessionLock {
             return None;
         };
         self.renew_at?;
-        let at = context.now + context.random.up_to(reconnect);
+        let at =
+            context.now + self.options.library.reconnect_delay + context.random.up_to(reconnect);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
-        let is_news = self.stage == SessionState::Holding && !self.in_doubt;
-        self.in_doubt |= is_news;
-        is_news.then_some(LockEvent::InDoubt)
+        self.begin_to_doubt(context)
     }
 
     /// Connects again, and says what it could not say meanwhile.
@@ -375,10 +391,27 @@ impl SessionLock {
             }
             SessionState::Confirming if !self.rules.rechecks => None,
             SessionState::Asking | SessionState::Queued | SessionState::Confirming => {
-                Some(LockEvent::SessionEnded)
+                Some(LockEvent::WaitFailed(GaveUp::SessionEnded))
             }
             SessionState::Lost | SessionState::Releasing => None,
         }
+    }
+
+    /// The client before it is gone.
+    fn take_turn(&mut self, context: &mut Context) {
+        let delay = self.options.library.takeover_delay;
+        if delay.is_zero() {
+            return self.confirm(context);
+        }
+        (self.stage, self.repeat_at) = (SessionState::Confirming, Some(context.now + delay));
+        context.set_timer(self.id, context.now + delay, Timer::Ask);
+    }
+
+    /// A holder becomes a waiter again. It keeps its session alive, and asks whether it is still first.
+    pub fn stand_by(&mut self, context: &mut Context) {
+        self.deadline.clear();
+        self.take_turn(context);
+        self.renew(context);
     }
 
     fn confirm(&mut self, context: &mut Context) {

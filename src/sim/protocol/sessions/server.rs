@@ -91,7 +91,7 @@ impl Sessions {
         let reply = match request {
             Request::Acquire(_) => self.acquire(client, asked, context),
             Request::Confirm(token) => Some(self.confirm(client, token, context)),
-            Request::Get | Request::Swap { .. } | Request::Close => None,
+            Request::Claim(..) | Request::Get | Request::Swap { .. } | Request::Close => None,
             Request::Renew(_) => self.renew(client, asked, context),
             Request::Release(_) => {
                 let had = self.remove(client, Ended::Released, context);

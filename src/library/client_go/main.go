@@ -1,0 +1,116 @@
+// Leader election with client-go, on a Kubernetes Lease.
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+)
+
+// region: leader
+// lead runs work while this process is the leader, and returns once work has stopped.
+// Each process needs its own id. Cancel ctx to shut down.
+func lead(ctx context.Context, config *rest.Config, name, id string,
+	work func(context.Context) error) error {
+	const renewDeadline = __DEADLINE__
+	// This gives each request a timeout of half the renew deadline.
+	lock, err := resourcelock.NewFromKubeconfig(
+		resourcelock.LeasesResourceLock, "default", name,
+		resourcelock.ResourceLockConfig{Identity: id}, config, renewDeadline)
+	if err != nil {
+		return err
+	}
+	elected := make(chan context.Context, 1)
+	elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
+		Lock:          lock,
+		LeaseDuration: __LEASE__,
+		RenewDeadline: renewDeadline,
+		RetryPeriod:   __INTERVAL__,
+		// With true, the takeover after a shutdown is quick. But a leader that cannot
+		// renew releases before it stops: allow half a deadline more in LeaseDuration.
+		ReleaseOnCancel: __SHUTDOWN__,
+		Callbacks: leaderelection.LeaderCallbacks{
+			OnStartedLeading: func(leading context.Context) { elected <- leading },
+			OnStoppedLeading: func() {},
+		},
+	})
+	if err != nil {
+		return err
+	}
+
+	// The election outlives ctx, so a shutdown keeps the Lease until work has stopped.
+	election, resign := context.WithCancel(context.WithoutCancel(ctx))
+	var running sync.WaitGroup
+	running.Go(func() { elector.Run(election) })
+	defer running.Wait()
+	defer resign()
+
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case leading := <-elected:
+		ctx, cancel := context.WithCancel(ctx)
+		defer cancel()
+		context.AfterFunc(leading, cancel)
+		err := work(ctx)
+		if leading.Err() != nil {
+			return errors.Join(errors.New("leader election lost"), err)
+		}
+		return err
+	}
+}
+
+// endregion
+
+func main() {
+	config := &rest.Config{
+		Host:        "https://" + servers()[0],
+		BearerToken: "conformance",
+		TLSClientConfig: rest.TLSClientConfig{
+			Insecure: true,
+			// With HTTP/1.1, a request that hangs has a connection of its own.
+			NextProtos: []string{"http/1.1"},
+		},
+	}
+	serve(func(ctx context.Context) (string, error) {
+		return warmUp(ctx, *config)
+	}, usages{
+		"leader": func(ctx context.Context) error {
+			name, id := env("LOCK_NAME"), env("LOCK_CLIENT")
+			return lead(ctx, config, name, id, simulatedWork)
+		},
+	})
+}
+
+// warmUp leaves an open connection in the transport that client-go shares.
+func warmUp(ctx context.Context, config rest.Config) (string, error) {
+	config.Timeout = 5 * time.Second
+	client, err := kubernetes.NewForConfig(&config)
+	if err != nil {
+		return "", err
+	}
+	server, err := client.Discovery().ServerVersion()
+	if err != nil {
+		return "", err
+	}
+	leases := client.CoordinationV1().Leases("default")
+	lease, err := leases.Create(ctx, &coordinationv1.Lease{
+		ObjectMeta: metav1.ObjectMeta{GenerateName: warmUpName() + "-"},
+	}, metav1.CreateOptions{})
+	if err != nil {
+		return "", err
+	}
+	versions := fmt.Sprintf("Kubernetes %s, client-go %s",
+		strings.TrimPrefix(server.GitVersion, "v"), moduleVersion("k8s.io/client-go"))
+	return versions, leases.Delete(ctx, lease.Name, metav1.DeleteOptions{})
+}

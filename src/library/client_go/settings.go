@@ -1,4 +1,0 @@
-// For LeaderElectionConfig. In ctrl.Options, wrap each value in ptr.To().
-LeaseDuration: {LeaseDuration},
-RenewDeadline: {RenewDeadline},
-RetryPeriod:   {RetryPeriod},

@@ -1,2 +1,0 @@
-// In zoo.cfg: tickTime={tickTime}
-CuratorFrameworkFactory.builder().sessionTimeoutMs({sessionTimeoutMs})

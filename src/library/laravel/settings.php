@@ -1,1 +1,0 @@
-$schedule->command('job')->withoutOverlapping({withoutOverlapping});

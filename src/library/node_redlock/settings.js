@@ -1,1 +1,0 @@
-const lock = await redlock.acquire(["job"], {duration}, { retryDelay: {retryDelay} });

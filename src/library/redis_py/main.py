@@ -1,0 +1,109 @@
+"""The lock of redis-py: for one update, with renewal, and for a scheduled job."""
+
+# region: renewing
+import logging
+import threading
+import time
+
+# endregion
+# region: update renewing job
+import redis
+from redis.backoff import NoBackoff
+from redis.retry import Retry
+
+# endregion
+import harness
+
+
+# region: update renewing job
+def connect(host, port):
+    """While Redis is away, taking a lock raises RedisError. Then call again."""
+    return redis.Redis(
+        host,
+        port,
+        socket_timeout=0.5,
+        socket_connect_timeout=0.5,
+        # A repeated SET would find our own key, and take it for another client's.
+        retry=Retry(NoBackoff(), retries=0),
+    )
+
+
+# endregion
+# region: update
+def run_locked(client, work):
+    """Waits for the lock. Raises LockNotOwnedError if it expired during the work."""
+    with client.lock("report", timeout=__LEASE__, sleep=__RETRY__):
+        work()
+
+
+# endregion
+# region: renewing
+def run_renewing(client, work):
+    """Calls work(held). The work must check held() often, and stop if it is false."""
+    lease = __LEASE__
+    # The renewing thread needs the lock's token too.
+    lock = client.lock("report", timeout=lease, sleep=__RETRY__, thread_local=False)
+    finished, lost = threading.Event(), threading.Event()
+
+    def held():
+        if time.monotonic() >= expires:
+            lost.set()
+        return not lost.is_set()
+
+    def renew():
+        nonlocal expires
+        due = time.monotonic() + lease / 3
+        while not finished.wait(due - time.monotonic()) and held():
+            sent = time.monotonic()
+            try:
+                lock.reacquire()
+                expires, due = sent + lease, sent + lease / 3
+            except redis.exceptions.LockNotOwnedError:
+                lost.set()
+            except redis.RedisError as error:
+                logging.warning("Could not renew the lock: %s", error)
+                due = sent + 0.5
+
+    with lock:
+        expires = time.monotonic() + lease
+        renewer = threading.Thread(target=renew, daemon=True)
+        renewer.start()
+        try:
+            work(held)
+            if not held():
+                raise redis.exceptions.LockNotOwnedError("The lock may have been lost")
+        finally:
+            finished.set()
+            renewer.join()
+
+
+# endregion
+# region: job
+def run_job(client, work):
+    """Skips the job if another instance is running it."""
+    lock = client.lock("report", timeout=__LEASE__)
+    if not lock.acquire(blocking=False):
+        return
+    try:
+        work()
+    finally:
+        lock.release()  # Raises LockNotOwnedError if the lock has expired.
+
+
+# endregion
+def warm_up(client):
+    with client.lock(f"warm-up-{harness.settings.client}", timeout=1) as lock:
+        lock.reacquire()
+    return f"Redis {client.info()['redis_version']}, redis-py {redis.__version__}"
+
+
+def main():
+    usages = {"update": run_locked, "renewing": run_renewing, "job": run_job}
+    usage = usages[harness.settings.usage]
+    client = connect(harness.settings.host, harness.settings.port)
+    programs = harness.eventually(lambda: warm_up(client))
+    harness.serve(programs, lambda: usage(client, harness.work))
+
+
+if __name__ == "__main__":
+    main()

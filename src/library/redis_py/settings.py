@@ -1,1 +1,0 @@
-lock = client.lock("job", timeout={timeout}, sleep={sleep})

@@ -1,2 +1,0 @@
-config.setLockWatchdogTimeout({lockWatchdogTimeout});
-lock.lock({leaseTime}, TimeUnit.MILLISECONDS);

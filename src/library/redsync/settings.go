@@ -1,1 +1,0 @@
-mutex := rs.NewMutex("job", redsync.WithExpiry({WithExpiry}))

@@ -1,2 +1,0 @@
-// Also call usingDbTime() on the configuration of the lock provider.
-@SchedulerLock(name = "job", lockAtMostFor = "{lockAtMostFor}", lockAtLeastFor = "{lockAtLeastFor}")
