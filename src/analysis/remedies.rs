@@ -244,7 +244,7 @@ fn against_duplicates(run: &Run) -> Vec<Candidate> {
     ];
     // A hold of a whole period would stand in the way of the next job.
     let held = (hold < params.every).then_some(held);
-    let has_once = params.library().is_some_and(|it| it.field(&schema::ONCE, &params).is_some());
+    let has_once = params.library_field(&schema::ONCE).is_some();
     let once = has_once.then_some((Means::OncePerPeriod, Params { once: true, ..params }));
     once.into_iter().chain(held).chain(others).collect()
 }

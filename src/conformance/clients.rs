@@ -330,6 +330,24 @@ impl Prediction {
         }
     }
 
+    /// All that happens in some run, of the model or of these real ones.
+    pub fn milestones<'a>(
+        &'a self,
+        real: impl IntoIterator<Item = &'a Timeline>,
+    ) -> BTreeSet<Milestone> {
+        self.timelines.iter().chain(real).flat_map(Timeline::milestones).collect()
+    }
+
+    /// When something happens in the model, in words. `range` writes the earliest and the latest time.
+    pub fn times(&self, milestone: Milestone, range: impl Fn(u64, u64) -> String) -> String {
+        let times = || self.timelines.iter().filter_map(|it| it.time(milestone));
+        match times().min().zip(times().max()) {
+            None => "no".into(),
+            Some((least, most)) if times().count() == self.timelines.len() => range(least, most),
+            Some((least, most)) => range(least, most) + ", or no",
+        }
+    }
+
     /// A line for each thing that happens in a real run or in the model, with the times of both in
     /// milliseconds.
     pub fn table(&self, run: &Measurement) -> Vec<String> {
@@ -337,17 +355,12 @@ impl Prediction {
             Ok(real) => real,
             Err(why) => return vec![format!("failed: {why}")],
         };
-        let all = self.timelines.iter().chain([real]).flat_map(Timeline::milestones);
         let line = |milestone @ (client, action)| {
-            let times = || self.timelines.iter().filter_map(|it| it.time(milestone));
             let real = real.time(milestone).map_or("no".into(), |it| it.to_string());
-            let model =
-                times().min().zip(times().max()).map(|(least, most)| format!("{least} to {most}"));
-            let or_not = (times().count() < self.timelines.len()).then(|| "no".into());
-            let model: Vec<String> = model.into_iter().chain(or_not).collect();
-            format!("{client} {action}: real {real}, model {}", model.join(", or "))
+            let model = self.times(milestone, |least, most| format!("{least} to {most}"));
+            format!("{client} {action}: real {real}, model {model}")
         };
-        all.collect::<BTreeSet<_>>().into_iter().map(line).collect()
+        self.milestones([real]).into_iter().map(line).collect()
     }
 
     /// Whether the same things happen in some of the model's runs, and each real time lies within

@@ -7,7 +7,7 @@ pub use snippet::Snippet;
 
 use super::{Key, Params, Query, Renewal};
 use crate::library::{Field, Lengths, Library, LibraryId, Relation, Rule, When};
-use crate::sim::{ClientRules, Duration};
+use crate::sim::{ClientRules, Duration, ZooKeeper};
 
 /// The value of the key `library` for a bare service.
 pub(super) const NONE: &str = "none";
@@ -73,6 +73,11 @@ impl Params {
         self.library.map(LibraryId::entry).filter(|it| it.service == self.service)
     }
 
+    /// The setting of its library for a key, if it has a library that uses one in this run.
+    pub fn library_field(&self, key: &Key) -> Option<&'static Field> {
+        self.library()?.field(key, self)
+    }
+
     pub(super) fn client_rules(&self) -> ClientRules {
         self.library().map_or(ClientRules::TEXTBOOK, |it| it.client)
     }
@@ -91,7 +96,7 @@ impl Params {
         };
         library.rules.iter().filter(|rule| rule.when.holds(self)).find_map(|rule| {
             let field = library.fields.iter().find(|it| it.key == rule.key && it.applies(self))?;
-            let (value, bound) = (field.value(&params)?.length()?, (rule.bound)(lengths));
+            let (value, bound) = (field.value(self)?.length()?, (rule.bound)(lengths));
             let holds = match rule.relation {
                 Relation::Below => value < bound,
                 Relation::AtMost => value <= bound,
@@ -109,7 +114,7 @@ impl Params {
             interval: Some(self.interval_for(profile.granted_lease)),
             deadline: self.deadline.or(profile.deadline),
             renew: if self.renewal() == Renewal::Off { Renewal::Off } else { Renewal::On },
-            max_session: self.max_session.or(Some(self.tick * 20)),
+            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MOST_TICKS)),
             ..*self
         }
     }

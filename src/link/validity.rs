@@ -128,7 +128,6 @@ impl Params {
             nodes: within(self.nodes | 1, ranges::NODES[0]..=ranges::NODES[3]),
             tries: self.tries.map(|it| within(it, ranges::TRIES)),
             max_session: self.max_session.map(|it| within(it, ranges::LEASE)),
-
             retry: within(self.retry, ranges::RETRY),
             slew: within(self.slew, ranges::SLEW),
             lag: within(self.lag, ranges::LAG),

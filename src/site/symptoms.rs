@@ -16,7 +16,6 @@ pub struct Symptom {
     pub id: &'static str,
     /// The complaint, in words that people search for.
     pub title: &'static str,
-
     /// Messages of programs without an entry in `library`. Those with one name their symptom.
     pub other_messages: &'static [&'static str],
     /// The usual cause.

@@ -1,7 +1,7 @@
 //! Finds the settings with the shortest lease that survive what the reader expects.
 
 use super::holder::{Disruption, Holder};
-use super::{covers, has_careless_waiters};
+use super::{covers, has_careless_waiters, last_passing};
 
 use crate::link::{Params, Renewal, Scenario, ranges, schema};
 use crate::sim::{Duration, RecordRules, Time};
@@ -41,8 +41,8 @@ impl LeaseOffer {
     /// The same, with the settings of the library without which its lease would be in vain.
     pub(super) fn completed(self, lock: Params) -> LeaseOffer {
         let run = Params { lease: self.lease, hold: self.hold.unwrap_or(lock.hold), ..lock };
-        let has = |key| lock.library().is_some_and(|it| it.field(key, &lock).is_some());
-        let is_capped = has(&schema::MAX_SESSION) && run.profile().granted_lease < self.lease;
+        let is_capped = lock.library_field(&schema::MAX_SESSION).is_some()
+            && run.profile().granted_lease < self.lease;
         LeaseOffer { max_session: is_capped.then_some(self.lease), tries: more_tries(&run), ..self }
     }
 
@@ -74,7 +74,6 @@ pub struct Demand {
 
 impl Demand {
     pub fn of(params: &Params) -> Demand {
-        let library = params.library();
         let custom = params.as_custom();
         let freeze = if params.is_pause_freeze() { params.pause } else { Duration::ZERO };
         let (disruption, length) = match params.scenario == Scenario::Outage {
@@ -87,8 +86,8 @@ impl Demand {
         // A client that is frozen when its timer is due is late too.
         let hold = (spread + freeze + params.latency + params.jitter + SECOND / 2).round_up(SECOND);
         let can_hold = params.workload.is_scheduled()
-            && library.is_none_or(|it| it.field(&schema::HOLD, params).is_some());
-        let field = library.and_then(|it| it.field(&schema::LEASE, params));
+            && (params.library().is_none() || params.library_field(&schema::HOLD).is_some());
+        let field = params.library_field(&schema::LEASE);
         Demand {
             disruption,
             length,
@@ -145,12 +144,8 @@ impl Demand {
         // Runs with a long lease are slow, so short ones are tried first.
         let longest = ranges::LEASE.end().as_millis() / self.step.as_millis();
         let powers = (0..=longest.ilog2()).map(|power| 1 << power);
-        let mut enough = powers.chain([longest]).find(survives)?;
-        let mut too_short = enough / 2;
-        while enough > too_short + 1 {
-            let middle = too_short.midpoint(enough);
-            if survives(&middle) { enough = middle } else { too_short = middle }
-        }
+        let enough = powers.chain([longest]).find(survives)?;
+        let enough = last_passing(enough / 2, enough, |steps| !survives(&steps)) + 1;
         // That test is quick. But a shorter freeze can be worse, if it ends during a reconnect.
         let fits = |run| holder(run).is_some_and(|it| covers(it.longest().0, self.length));
         let lease = (enough..=longest)
@@ -178,12 +173,7 @@ fn latest_deadline(lock: Params, lease: Duration, reserve: Duration) -> Duration
         let run = Params { lease, deadline: Some(SECOND * seconds), ..lock };
         run.broken_rule().is_some_and(|it| it.rule.key == schema::LEASE.name)
     };
-    let (mut good, mut bad) = (1, most + 1);
-    while bad > good + 1 {
-        let middle = good.midpoint(bad);
-        if is_too_long(middle) { bad = middle } else { good = middle }
-    }
-    SECOND * good
+    SECOND * last_passing(1, most + 1, |seconds| !is_too_long(seconds))
 }
 
 /// Whether a leader of client-go that is cut off stops before its lease is over. Other clients stop by

@@ -4,7 +4,7 @@
 //! before each step of the run.
 
 use super::{
-    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, slowest, with_fault,
+    A, B, Limit, MICROSECOND, NoLimit, aligned, excess_delay, last_passing, slowest, with_fault,
     with_shared_connection,
 };
 use crate::link::{JobOfA, Params, Renewal, Starts, ranges};
@@ -304,12 +304,8 @@ fn without_waiter(run: Params) -> Params {
 
 /// The most whole milliseconds below `too_long` that pass.
 fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
-    let (mut good, mut bad) = (0, too_long.as_millis());
-    while bad > good + 1 {
-        let middle = good.midpoint(bad);
-        if passes(Duration::from_millis(middle)) { good = middle } else { bad = middle }
-    }
-    Duration::from_millis(good)
+    let passes = |millis| passes(Duration::from_millis(millis));
+    Duration::from_millis(last_passing(0, too_long.as_millis(), passes))
 }
 
 /// Watches whether the holder keeps its lock until it releases it.

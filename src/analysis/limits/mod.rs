@@ -110,7 +110,6 @@ impl Report {
 
     fn harmless_advice(&self) -> Option<LeaseOffer> {
         let advice = self.advice.filter(|_| !self.is_worse_for_run)?;
-
         let runs_twice = advice.hold.is_some() && matches!(self.own.loss, Loss::WithoutFault(_));
         let keeps_lease =
             !self.may_shorten || runs_twice || self.is_harm_left() && self.lock.library.is_none();
@@ -280,6 +279,15 @@ fn has_too_many_renewals(lock: &Params) -> bool {
     let lease = lock.profile().finite_lease();
     let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
     lock.has_renewals() && (lease > lock.interval_for(lease) * MOST || is_patient)
+}
+
+/// The highest number that passes, by bisection. `good` is taken to pass, and `bad` to fail.
+fn last_passing(mut good: u64, mut bad: u64, passes: impl Fn(u64) -> bool) -> u64 {
+    while bad > good + 1 {
+        let middle = good.midpoint(bad);
+        if passes(middle) { good = middle } else { bad = middle }
+    }
+    good
 }
 
 /// Whether a limit is at least as long as a fault.

@@ -16,7 +16,6 @@ pub struct ClientRules {
     /// How much sooner or later than `retry` a waiter asks again, at random. `None`: up to a quarter
     /// later.
     pub retry_jitter: Option<Duration>,
-
     /// How long it sleeps before it connects again, besides the service's random wait.
     pub reconnect_delay: Duration,
     /// How much sooner than its deadline it can give a renewal up.
@@ -60,7 +59,6 @@ impl ClientRules {
         wake_delay: Duration::ZERO,
         after_failure: AfterFailure::Repeat,
         retry_jitter: None,
-
         reconnect_delay: Duration::ZERO,
         gives_up_early: Duration::ZERO,
         is_deadline_final: false,

@@ -45,6 +45,9 @@ pub struct ZooKeeper {
 }
 
 impl ZooKeeper {
+    /// The longest session in ticks, unless `maxSessionTimeout` is set.
+    pub const MOST_TICKS: u64 = 20;
+
     pub(super) fn profile(&self) -> Profile {
         let silence = |thirds| Deadline {
             since: Since::Heard,
@@ -75,7 +78,7 @@ impl ZooKeeper {
             granted_lease: self
                 .lease
                 .max(self.tick * 2)
-                .min(self.max_session.unwrap_or(self.tick * 20)),
+                .min(self.max_session.unwrap_or(self.tick * ZooKeeper::MOST_TICKS)),
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,

@@ -97,18 +97,11 @@ impl ComparedCase<'_> {
 
     /// All that happens in some run, of the model or real.
     fn milestones(&self) -> BTreeSet<Milestone> {
-        self.real().chain(&self.model.timelines).flat_map(Timeline::milestones).collect()
+        self.model.milestones(self.real())
     }
 
     fn model_times(&self, milestone: Milestone) -> String {
-        let times = || self.model.timelines.iter().filter_map(|it| it.time(milestone));
-        match times().min().zip(times().max()) {
-            None => "no".into(),
-            Some((least, most)) if times().count() == self.model.timelines.len() => {
-                range(least, most)
-            }
-            Some((least, most)) => range(least, most) + ", or no",
-        }
+        self.model.times(milestone, range)
     }
 
     fn real_times(&self, milestone: Milestone) -> String {

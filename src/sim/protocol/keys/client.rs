@@ -95,7 +95,6 @@ impl KeyLock {
     /// Asks all servers for the lock.
     pub fn ask(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Asked);
-
         self.put(Purpose::Acquire, context);
     }
 

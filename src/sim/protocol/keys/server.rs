@@ -82,7 +82,6 @@ pub struct Keys {
     holder: Option<ClientId>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
-
     /// The last period that was claimed.
     claimed: Option<Period>,
     release: ReleaseMode,
@@ -108,7 +107,6 @@ impl Keys {
             ],
             holder: None,
             next_token,
-
             claimed: None,
             release: rules.release,
             extend: rules.extend,
