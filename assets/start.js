@@ -17,5 +17,5 @@ async function load() {
 }
 
 const first = document.getElementById("simulator").innerHTML;
-if (location.search.length > 1) showWaiting(query);
+if (location.search.length > 1 && !document.querySelector(".check")) showWaiting(query);
 load().catch((error) => showFailure(error, first));

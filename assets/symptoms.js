@@ -5,7 +5,7 @@ const textsOf = (entry, selector) => [...entry.querySelectorAll(selector)].map((
 const entries = [...document.querySelectorAll(".incidents > li")].map((element) => ({
   element,
   messages: textsOf(element, "samp"),
-  text: ` ${textsOf(element, ":scope > :is(h2, pre, .runs)").join(" ")}`,
+  text: ` ${textsOf(element, ":scope > :is(.system, h2, pre, .runs)").join(" ")}`,
 }));
 
 function matching(typed) {

@@ -1,7 +1,7 @@
 //! How long the limits of a lock take: `cargo bench --bench limits`.
 
 use divan::Bencher;
-use lock_simulator::analysis::limits::Report;
+use lock_simulator::analysis::limits::Limits;
 use lock_simulator::link::Query;
 
 fn main() {
@@ -16,7 +16,7 @@ fn main() {
     "service=redis&work=300&renew=on",
     "service=redlock&work=300&renew=on",
 ])]
-fn report(bencher: Bencher, link: &str) {
+fn limits(bencher: Bencher, link: &str) {
     let params = Query::parse(link).0.params.settled();
-    bencher.bench(|| Report::of(divan::black_box(&params)));
+    bencher.bench(|| Limits::of(divan::black_box(&params)));
 }

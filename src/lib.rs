@@ -33,12 +33,12 @@
 //! so a lease of 10 s does not cover one of 7 s:
 //!
 //! ```
-//! use lock_simulator::analysis::limits::Report;
+//! use lock_simulator::analysis::limits::Limits;
 //! use lock_simulator::link::Query;
 //! use lock_simulator::sim::Duration;
 //!
 //! let params = Query::parse("lease=10&work=40").0.params.settled();
-//! let limits = Report::of(&params).own;
+//! let limits = Limits::of(&params);
 //! assert!(limits.survives(Duration::from_secs(6)) && !limits.survives(Duration::from_secs(7)));
 //! ```
 //!

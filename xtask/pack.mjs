@@ -42,7 +42,8 @@ function pack(files) {
   }));
 }
 
-const program = pack([...list(site).filter((file) => file.endsWith(".wasm")), join(site, "page.css")]);
+// No figure opens the check.
+const program = pack([...list(site).filter((file) => /(?<!split_check)\.wasm$/.test(file)), join(site, "page.css")]);
 const packs = { ...program, ...pack(stills ? list(stills) : []) };
 const PACKS = Object.keys(packs);
 // So no cache mixes the script of one release with the program of another.

@@ -78,7 +78,7 @@ export interface Keys {
   retry?: string | number;
   /** After how many tries a client of Redis, Redlock or ShedLock gives up. A scheduled job always tries once. */
   tries?: string | number;
-  /** Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it, as Laravel’s `onOneServer()` does. */
+  /** Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it. Laravel’s `onOneServer()` keeps such a key for an hour. */
   once?: boolean | "on" | "off";
   /** Whether a Redis server counts its holders with `INCR`, as a fencing token. */
   token?: "none" | "incr";
@@ -108,7 +108,7 @@ export interface Keys {
   controls?: string | number;
   /** A question that stops the run until it is answered: what is stored, or who has the lock. */
   quiz?: string | number;
-  /** Which answer below the run is shown: the search, or the limits of the lease. */
+  /** With `search`, the search below the run is open. The old `lease` opens the check with the settings of the run. */
   ask?: string | number;
   /** Whether the run fills the screen, for a lecture. */
   present?: boolean | "on" | "off";

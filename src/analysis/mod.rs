@@ -12,9 +12,11 @@
 //! | --- | --- |
 //! | [`search`] | whether some faults can make a lock fail |
 //! | [`limits`] | what a lock survives at the worst moment |
+//! | [`adviser`] | which settings meet the needs of a lock's owner |
 //! | [`table`] | every service in every scenario |
 //! | [`comparison`] | where two runs part |
 
+pub mod adviser;
 pub mod comparison;
 pub mod diagnosis;
 pub mod editor;
@@ -35,5 +37,5 @@ pub use explanation::explain;
 pub use losses::losses;
 pub use moment::moments;
 pub use next_step::next_step;
-pub use remedies::Benefit;
+
 pub use run::Run;

@@ -5,7 +5,7 @@ use super::run::Run;
 use crate::link::{Params, Scenario, presets};
 use crate::sim::{ClientId, Duration, OutcomeClass, Policy, ServiceKind};
 
-pub use super::remedies::{Benefit, Means};
+pub use super::remedies::{Benefit, Changed, Means};
 
 /// What to show after a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,12 +1,12 @@
-//! Remedies for the harms of a run. Each is run before it is offered.
+//! The button below a run: which remedy it offers. Each is run before it is offered.
+//!
+//! All settings of the lock come from the [adviser](super::adviser). The others here are changes to a program,
+//! for harms that no need of the check is about.
 
-use super::limits::more_tries;
+use super::adviser::{ample, changes, settings_for};
 use super::run::{NEVER, Run, ServiceFaultKind};
-use crate::link::{Params, Pool, Renewal, Shutdown, schema};
+use crate::link::{KEYS, Key, Params, Renewal, Shutdown};
 use crate::sim::{ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock};
-
-/// Suggested lengths are multiples of this.
-const ROUND: Duration = Duration::from_secs(5);
 
 /// What a remedy achieves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -47,21 +47,8 @@ pub enum Means {
         /// Whether the storage checked the tokens of writes before.
         was_fenced: bool,
     },
-    /// The lock gets a connection of its own.
-    OwnConnection,
-    /// The lock goes by the database's clock.
-    DatabaseClock,
-    /// TCP keepalive gives up sooner.
-    Keepalive,
-    /// The lease gets this length.
-    Lease(Duration),
-    /// The lock gets a minimum hold.
-    Hold {
-        /// Whether the lease has to grow with it.
-        with_lease: bool,
-    },
-    /// The minimum hold goes.
-    NoHold,
+    /// The lock gets the settings that the check proposes.
+    Settings(Changed),
     /// The release waits for the commit.
     ReleaseAfterCommit,
     /// A client that is shut down releases its lock.
@@ -74,21 +61,32 @@ pub enum Means {
     NoRenewal,
     /// Clients begin again after a failure.
     Retry,
-    /// A waiter has this many tries.
-    Tries(u32),
-    /// The lock is granted only once in each period.
-    OncePerPeriod,
     /// The job is due less often.
     Period,
     /// A health check kills a client so long after it began to hang.
     HealthCheck(ClientId, Duration),
-    /// A leader tries to renew for longer.
-    Deadline {
-        /// The new deadline.
-        deadline: Duration,
-        /// The new lease, if it has to grow too.
-        lease: Option<Duration>,
-    },
+}
+
+/// The keys that a remedy changes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Changed(u64);
+
+const _: () = assert!(KEYS.len() <= u64::BITS as usize);
+
+impl Changed {
+    fn between(from: &Params, to: &Params) -> Changed {
+        let changes = changes(from, to);
+        let is_changed = |key: &Key| changes.iter().any(|it| it.key == key);
+        Changed(KEYS.iter().rev().fold(0, |bits, key| bits << 1 | u64::from(is_changed(key))))
+    }
+
+    /// The keys, in the order of a link.
+    pub fn keys(self) -> impl Iterator<Item = &'static Key> {
+        KEYS.iter()
+            .enumerate()
+            .filter(move |(place, _)| self.0 >> place & 1 == 1)
+            .map(|(_, key)| *key)
+    }
 }
 
 /// A change that helps, and the run with it.
@@ -116,24 +114,32 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
             Benefit::WaitLess,
             vec![(Means::ReleaseAtShutdown, Params { shutdown: Shutdown::Release, ..params })],
         ),
-        OutcomeClass::Corrupted | OutcomeClass::AtRisk => (
-            if params.unlock == Unlock::Early { Benefit::CommitFirst } else { Benefit::OneHolder },
-            vec![commit_first(params)],
+        // No lease replaces a check at the storage. So that comes first, unless the lock is misused.
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk if !is_misused(&params) => return None,
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk if params.unlock == Unlock::Early => {
+            (Benefit::CommitFirst, vec![commit_first(params)])
+        }
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk => (Benefit::OneHolder, Vec::new()),
+        OutcomeClass::Duplicated => (
+            Benefit::SendOnce,
+            vec![(
+                Means::Check(Policy::Idempotent),
+                Params { storage: Policy::Idempotent, ..params },
+            )],
         ),
-        OutcomeClass::Duplicated => (Benefit::SendOnce, against_duplicates(run)),
-        OutcomeClass::Concurrent => (Benefit::OneAtWork, against_overlap(run)),
+        OutcomeClass::Concurrent => (Benefit::OneAtWork, against_overlap(params)),
         OutcomeClass::Stuck => (Benefit::GetGoing, against_standstill(run)),
         OutcomeClass::Interrupted if before.missed > 0 => {
             (Benefit::MissFewerJobs, against_standstill(run))
         }
-        OutcomeClass::Interrupted => (
-            if has_outage { Benefit::RideOutOutage } else { Benefit::KeepLeading },
-            against_stepdowns(run),
-        ),
-
+        OutcomeClass::Interrupted if has_outage => (Benefit::RideOutOutage, Vec::new()),
+        OutcomeClass::Interrupted => (Benefit::KeepLeading, Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
-    let tried = of_service(params)
+    let advised =
+        (benefit != Benefit::CommitFirst && is_quick_to_advise(run)).then(|| settings_for(&params));
+    let advised = advised.flatten().map(|it| (Means::Settings(Changed::between(&params, &it)), it));
+    let tried = advised
         .into_iter()
         .chain(candidates)
         .filter(|(_, it)| *it != params && it.checked().is_some())
@@ -196,143 +202,54 @@ fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
-/// Settings of the service that end a whole class of harms.
-fn of_service(params: Params) -> Vec<Candidate> {
-    let keepalive = Duration::from_secs(30);
-    [
-        (
-            params.profile().is_pooled(),
-            Means::OwnConnection,
-            Params { pool: Pool::Session, ..params },
-        ),
-        (
-            params.profile().goes_by_client_clocks(),
-            Means::DatabaseClock,
-            Params { dbtime: true, ..params },
-        ),
-        (
-            !params.profile().has_lease() && keepalive < params.keepalive,
-            Means::Keepalive,
-            Params { keepalive, ..params },
-        ),
-    ]
-    .into_iter()
-    .filter_map(|(applies, means, remedy)| applies.then_some((means, remedy)))
-    .collect()
+/// The button is there with the picture, so it cannot wait for runs with very many renewals. The check can.
+fn is_quick_to_advise(run: &Run) -> bool {
+    const MOST_RENEWALS: u64 = 1_000;
+    const LONGEST_FAULT: Duration = Duration::from_secs(300);
+    let setup = run.setup();
+    let is_renewed_often = run.params.has_renewals()
+        && setup.longest_work() > setup.renewal_interval() * MOST_RENEWALS;
+    !is_renewed_often && setup.faults.iter().all(|it| it.length() <= LONGEST_FAULT)
 }
 
-fn longest_work(run: &Run) -> Duration {
-    run.params.work.max(run.setup().clients[ClientId::A].work)
+/// Whether the lock fails by the way it is used, and not by its lease.
+fn is_misused(params: &Params) -> bool {
+    params.unlock == Unlock::Early
+        || params.profile().is_pooled()
+        || params.profile().goes_by_client_clocks()
 }
 
-fn leased(params: Params, lease: Duration) -> Candidate {
-    // Some services have a minimum.
-    let granted = Params { lease, ..params }.profile().granted_lease;
-    let lease = lease.max(granted.finite().unwrap_or_default());
-    (Means::Lease(lease), Params { lease, ..params })
-}
-
-fn against_duplicates(run: &Run) -> Vec<Candidate> {
-    let (setup, params) = (run.setup(), run.params);
-    let hold = (setup.last_start().since(setup.first_start()) + ROUND).round_up(ROUND);
-    let with_lease = setup.granted_lease() < hold && !params.has_renewals();
-    let lease = if with_lease { hold } else { params.lease };
-    let held = (Means::Hold { with_lease }, Params { hold, lease, ..params });
-    let others = [
-        leased(params, (longest_work(run) * 2).round_up(ROUND).max(params.lease)),
-        (Means::Check(Policy::Idempotent), Params { storage: Policy::Idempotent, ..params }),
-    ];
-    // A hold of a whole period would stand in the way of the next job.
-    let held = (hold < params.every).then_some(held);
-    let has_once = params.library_field(&schema::ONCE).is_some();
-    let once = has_once.then_some((Means::OncePerPeriod, Params { once: true, ..params }));
-    once.into_iter().chain(held).chain(others).collect()
-}
-
-fn against_overlap(run: &Run) -> Vec<Candidate> {
-    let (params, work) = (run.params, longest_work(run));
-    let outlasts_lease = run.workload().is_scheduled() && work >= run.setup().granted_lease();
-    let longer = outlasts_lease.then(|| leased(params, (work * 2).round_up(ROUND)));
-    let others = [
+fn against_overlap(params: Params) -> Vec<Candidate> {
+    vec![
         (Means::Renewal, Params { renew: Renewal::On, ..params }),
         (Means::StopInTime, Params { abort_on_lease_loss: true, ..params }),
-    ];
-    longer.into_iter().chain(others).collect()
+    ]
 }
 
 fn commit_first(params: Params) -> Candidate {
     (Means::ReleaseAfterCommit, Params { unlock: Unlock::Confirmed, ..params })
 }
 
-/// A lease that reaches into the next period costs that job too, so its margin gives way.
-fn within_period(run: &Run, lease: Duration) -> Duration {
-    let (work, every) = (longest_work(run), run.params.every);
-    match !run.jobs.is_empty() && work < every && every <= lease {
-        true => ((work + every) / 2).round_up(Duration::from_secs(1)),
-        false => lease,
-    }
-}
-
 fn against_standstill(run: &Run) -> Vec<Candidate> {
-    let params = run.params;
-    let lease = (longest_work(run) * 3 / 2 + (params.latency + params.jitter) * 8).round_up(ROUND);
-    let every = (lease + params.hold).max(params.every);
-    let patient = |tries| (Means::Tries(tries), Params { tries: Some(tries), ..params });
-    let mut candidates = Vec::from_iter(more_tries(&params).map(patient));
-    candidates.extend([
+    let (params, work) = (run.params, run.setup().longest_work());
+    let ample = ample(work + (params.latency + params.jitter) * 8);
+    let mut candidates = vec![
         commit_first(params),
-        leased(params, within_period(run, lease)),
         (Means::NoRenewal, Params { renew: Renewal::Off, ..params }),
         (Means::Retry, Params { retry_job: true, ..params }),
-        (Means::NoHold, Params { hold: Duration::ZERO, ..params }),
-    ]);
+    ];
     // A longer period would also hide a lock that is stuck.
-    if longest_work(run) >= params.every {
-        candidates.push((Means::Period, Params { every, ..params }));
+    if work >= params.every {
+        candidates.push((Means::Period, Params { every: ample + params.hold, ..params }));
     }
     candidates.extend(run.tries().find_map(|client| {
         let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
-        let kill = Fault::crash(client.id).starting(Start::At(hang.from + lease));
+        let kill = Fault::crash(client.id).starting(Start::At(hang.from + ample));
         let custom = run.params.as_custom();
         Some((
-            Means::HealthCheck(client.id, lease),
+            Means::HealthCheck(client.id, ample),
             Params { faults: custom.faults.with(kill)?, ..custom },
         ))
     }));
     candidates
-}
-
-fn against_stepdowns(run: &Run) -> Vec<Candidate> {
-    let params = run.params;
-    let trouble = run
-        .setup()
-        .faults
-        .iter()
-        .fold((params.latency + params.jitter) * 4, |sum, fault| sum + fault.length());
-    // A request of client-go that hangs takes half the deadline.
-    [trouble, trouble * 2].into_iter().filter_map(|it| with_patience_for(run, it)).collect()
-}
-
-fn with_patience_for(run: &Run, trouble: Duration) -> Option<Candidate> {
-    let params = run.params;
-    // client-go tries only once per interval, and its default interval grows with the lease.
-    let retry = match params.profile().is_timed_by_waiters() {
-        true => params.interval.unwrap_or((trouble / 3).max(params.interval_for(params.lease))),
-        false => Duration::ZERO,
-    };
-    let deadline = (trouble + retry.max(Duration::from_secs(1))).round_up(ROUND);
-    let patient = Params { deadline: Some(deadline), ..params };
-    // A leader has to give up before its lease ends, or two can lead at once.
-    let lease = deadline + params.interval.unwrap_or(deadline / 2);
-    let longer = match !params.profile().has_lease()
-        || lease <= run.setup().granted_lease()
-            && deadline + params.interval_for(params.lease) <= params.lease
-    {
-        true => (Means::Deadline { deadline, lease: None }, patient),
-        false => {
-            let lease = lease.round_up(ROUND);
-            (Means::Deadline { deadline, lease: Some(lease) }, Params { lease, ..patient })
-        }
-    };
-    (longer.1.profile().granted_lease >= lease).then_some(longer)
 }

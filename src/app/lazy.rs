@@ -11,6 +11,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
+use super::check;
 use super::course::Course;
 use super::shared::animation::Animation;
 use super::shared::browser;
@@ -21,29 +22,34 @@ use super::shared::page::Page;
 use super::shared::share::Share;
 use super::shared::steps::Steps;
 use super::simulator::answers::Answers;
-use super::simulator::choose::Choose;
 use super::simulator::service_table::ServiceTable;
 
-/// Makes a function that puts a view in the place of what an element shows. Its error says that the
-/// chunk could not be fetched; the next call tries again. Chunks with the same file are fetched together.
-/// What two files share gets a file of its own, so there are few.
-macro_rules! chunk {
-    ($name:ident from $file:ident: $make:expr) => {
+#[cfg(feature = "split")]
+type LoadError = wasm_split_helpers::SplitLoaderError;
+#[cfg(not(feature = "split"))]
+type LoadError = std::convert::Infallible;
+
+/// Makes an async function whose code is in a file of its own. Its error says that the file could not be
+/// fetched; the next call tries again. What two files share gets a third, so there are few.
+macro_rules! split {
+    ($name:ident($($argument:ident: $type:ty),+) -> $output:ty, from $file:ident: $body:expr) => {
         #[cfg(feature = "split")]
         #[wasm_split_helpers::wasm_split($file, fallible)]
-        fn $name(
-            place: HtmlElement,
-            page: Page,
-        ) -> Result<(), wasm_split_helpers::SplitLoaderError> {
-            show(place, move || make($make, page));
-            Ok(())
+        fn $name($($argument: $type),+) -> Result<$output, LoadError> {
+            Ok($body)
         }
 
         #[cfg(not(feature = "split"))]
-        async fn $name(place: HtmlElement, page: Page) -> Result<(), std::convert::Infallible> {
-            show(place, move || make($make, page));
-            Ok(())
+        async fn $name($($argument: $type),+) -> Result<$output, LoadError> {
+            Ok($body)
         }
+    };
+}
+
+/// Makes such a function that puts a view in the place of what an element shows.
+macro_rules! chunk {
+    ($name:ident from $file:ident: $make:expr) => {
+        split!($name(place: HtmlElement, page: Page) -> (), from $file: show(place, move || make($make, page)));
     };
 }
 
@@ -56,8 +62,28 @@ chunk!(course from faults: |page| view! { <Course page /> });
 chunk!(share from share: |page| view! { <Share page /> });
 chunk!(animation from animation: |page| view! { <Animation page /> });
 chunk!(answers from answers: |page| view! { <Answers page /> });
-chunk!(service_table from choose: |page| view! { <ServiceTable page /> });
-chunk!(choose from choose: |page| view! { <Choose page /> });
+chunk!(service_table from answers: |page| view! { <ServiceTable page /> });
+split!(check_page(place: HtmlElement) -> (), from check: show(place, check::CheckPage));
+split!(check_reply(request: String) -> String, from check: check::reply(&request));
+
+/// Fetches the page of the check into its place.
+pub fn load_check(place: HtmlElement) {
+    // Leptos has no executor until it has mounted something.
+    wasm_bindgen_futures::spawn_local(async move {
+        if check_page(place).await.is_err() {
+            browser::show_failure();
+        }
+    });
+}
+
+/// What a worker answers to a request of that page.
+///
+/// # Errors
+///
+/// If the chunk cannot be fetched.
+pub async fn work(request: String) -> Result<String, LoadError> {
+    check_reply(request).await
+}
 
 fn make<V>(view: impl FnOnce(Page) -> V, page: Page) -> V {
     view(page)
@@ -84,8 +110,6 @@ pub enum Chunk {
     Answers,
     /// Every lock in every scenario.
     ServiceTable,
-    /// Which lock somebody should use.
-    Choose,
     /// The exercises.
     Course,
 }
@@ -108,7 +132,6 @@ impl Chunk {
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(place, page).await.is_ok() })
             }
-            Chunk::Choose => Box::pin(async move { choose(place, page).await.is_ok() }),
         }
     }
 }

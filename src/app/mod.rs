@@ -3,6 +3,7 @@
 //! Components show what the pure functions of `text` and `picture` say, and hand on what a reader
 //! does to the `Page`. The same components make the first screen’s HTML in advance.
 
+mod check;
 mod course;
 mod figure;
 mod lazy;
@@ -11,6 +12,7 @@ mod simulator;
 
 use crate::link::Query;
 use crate::picture::Place;
+use crate::text::library::why_refused;
 use figure::commands;
 use leptos::prelude::*;
 use shared::caption::Caption;
@@ -22,12 +24,13 @@ use shared::stage::Stage;
 #[cfg(feature = "ssr")]
 use shared::steps;
 use shared::{browser, shortcuts};
-use simulator::own_lock::Refusal;
+
 use simulator::{Simulator, lesson};
 #[cfg(feature = "ssr")]
-use simulator::{answers, own_lock, service_table};
+use simulator::{answers, service_table};
 
 pub(crate) use figure::Figure;
+pub use lazy::work;
 
 /// The exercises, which are a chunk of their own.
 #[component]
@@ -96,6 +99,15 @@ fn Notices(page: Page) -> impl IntoView {
     view! { <div aria-live="polite">{notices}</div> <Refusal page /> }
 }
 
+/// The rule by which the library would refuse the settings, for as long as they break it.
+#[component]
+fn Refusal(page: Page) -> impl IntoView {
+    let rule = Memo::new(move |_| why_refused(&page.query.get().params.settled()));
+    move || {
+        rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
+    }
+}
+
 /// The simulator with its usual run, as HTML for the page before its program runs.
 #[cfg(feature = "ssr")]
 pub(crate) fn first_screen() -> String {
@@ -106,10 +118,9 @@ pub(crate) fn first_screen() -> String {
 
 /// What stands below the simulator, as HTML, each by the name of its file.
 #[cfg(feature = "ssr")]
-pub(crate) fn below_first_screen() -> [(&'static str, String); 3] {
+pub(crate) fn below_first_screen() -> [(&'static str, String); 2] {
     let page = Page::new("", Place::Page);
     [
-        ("own-lock", view! { <own_lock::OwnLock page /> }.to_html()),
         ("answers", view! { <answers::Answers page /> }.to_html()),
         ("table", view! { <service_table::ServiceTable page /> }.to_html()),
     ]
@@ -123,6 +134,9 @@ pub fn mount() {
     let Some(place) = find("#simulator") else {
         return;
     };
+    if find(".check").is_some() {
+        return lazy::load_check(place.unchecked_into());
+    }
     let query = place.get_attribute("data-figure").unwrap_or_else(browser::query_string);
     if find(".course").is_some() || Query::parse(&query).0.view.exercise > 0 {
         let within = if find(".embed").is_some() { Place::Embedded } else { Place::Page };

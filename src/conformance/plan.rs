@@ -1,7 +1,8 @@
 //! The cases that every library has to go through. They follow from its entry and from its limits.
 
 use super::clients::{Case, Moment, Prediction, Timeline};
-use crate::analysis::limits::{Limit, NoLimit, Report};
+use crate::analysis::adviser::settings_for;
+use crate::analysis::limits::{Limit, Limits, NoLimit};
 use crate::library::{Library, Remedy, Usage};
 use crate::link::{Params, Query, Renewal};
 use crate::sim::{
@@ -25,7 +26,8 @@ const STEP: Duration = Duration::from_millis(100);
 pub fn cases(library: &Library) -> Vec<Case> {
     let Some(program) = &library.program else { return Vec::new() };
     let usages = program.usages.iter().flat_map(|usage| of_usage(library, usage));
-    usages.chain(library.remedies.iter().flat_map(|remedy| of_remedy(library, remedy))).collect()
+    let remedies = library.remedies.iter().flat_map(|remedy| of_remedy(library, remedy));
+    usages.chain(remedies).chain(of_advice(library).into_iter().flatten()).collect()
 }
 
 fn of_usage(library: &Library, usage: &Usage) -> Vec<Case> {
@@ -41,7 +43,7 @@ fn of_usage(library: &Library, usage: &Usage) -> Vec<Case> {
     // A fault is worst at a renewal. Without renewals, all moments of the work are alike.
     let renews = idle.renewal() != Renewal::Off;
     let holder = if renews { long } else { short };
-    let limits = Report::of(&holder).own;
+    let limits = Limits::of(&holder);
     let mut strike = |title: String, fault: Fault, moment| {
         let moment = renews.then_some(moment);
         let start = moment.map_or(Time::ZERO + STEP * 3, |it| at_renewal(holder, it));
@@ -109,14 +111,33 @@ fn at_renewal(run: Params, moment: Moment) -> Time {
 fn of_remedy(library: &Library, remedy: &Remedy) -> [Case; 2] {
     [("Without it", ""), ("With it", remedy.change)].map(|(title, change)| {
         let params = library.id.with(&["latency=5", remedy.problem, change].join("&"));
-        // The page prints no lock without expiry, but the same code can take one.
-        let printable = Params { lease: params.profile().finite_lease(), ..params };
-        let usage = printable.snippet().map_or("", |it| it.usage.name);
-        Case::new(&format!("The remedy “{}”", remedy.name), title, usage, params)
+        Case::printed(&format!("The remedy “{}”", remedy.name), title, params)
     })
 }
 
+/// The first problem of a library with its old settings, and with those that the check proposes for it.
+pub fn of_advice(library: &Library) -> Option<[Case; 2]> {
+    let problem = library.id.with(library.remedies.first()?.problem);
+    let cases =
+        [("With the old settings", problem), ("With the printed code", settings_for(&problem)?)];
+    Some(cases.map(|(title, params)| {
+        // With another latency than the remedy, they are cases of their own.
+        Case::printed(
+            "The advice of the check",
+            title,
+            Params { latency: Duration::from_millis(4), ..params },
+        )
+    }))
+}
+
 impl Case {
+    /// A case with the code that the page prints for its settings.
+    fn printed(group: &str, title: &str, params: Params) -> Case {
+        // The page prints no lock without expiry, but the same code can take one.
+        let printable = Params { lease: params.profile().finite_lease(), ..params };
+        Case::new(group, title, printable.snippet().map_or("", |it| it.usage.name), params)
+    }
+
     /// A case that is watched until all is over in the model, and until a lock that a fault has
     /// harmed would be gone.
     fn new(group: &str, title: &str, usage: &str, params: Params) -> Case {

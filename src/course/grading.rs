@@ -1,11 +1,11 @@
 //! Judges an answer to an exercise.
 
 use super::{Exercise, Goal};
-use crate::analysis::limits::{Report, worst_freeze};
+use crate::analysis::limits::{Limits, worst_freeze};
 use crate::analysis::search::{Search, SearchAnswer};
 use crate::analysis::{Run, explain};
 use crate::link::{Bounds, Params, Query};
-use crate::sim::{FaultList, Property};
+use crate::sim::{Duration, FaultList, Property};
 use crate::text::limits::ASSUMPTIONS;
 use crate::text::search::{SearchSummary, runs};
 use crate::text::{capital, property_clause, seconds, verdict};
@@ -149,17 +149,18 @@ fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
 }
 
 fn of_lease(params: &Params) -> Grade {
-    let report = Report::of(params);
-    let (lease, freeze) = (seconds(report.own.lease), seconds(report.freeze));
+    let limits = Limits::of(params);
+    let (lease, freeze) = (seconds(limits.lease), seconds(params.pause));
     let holds =
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
-    let grade = if !report.own.survives(report.freeze) {
-        let [longest, ..] = report.rows(&report.own).map(|row| row.answer);
+    let shorter = Params { lease: limits.lease.saturating_sub(Duration::from_secs(1)), ..*params };
+    let grade = if !limits.survives(params.pause) {
+        let [longest, ..] = limits.rows(params).map(|row| row.answer);
         let reason = format!(
             "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. Its next renewal comes too late. The limit is {longest}."
         );
         Grade::new(false, "This run beats your lease.", reason)
-    } else if report.fitting.is_some_and(|shortest| shortest.lease < report.own.lease) {
+    } else if Limits::of(&shorter).survives(params.pause) {
         Grade::new(false, "A shorter lease holds too.", holds)
     } else {
         Grade {

@@ -1,6 +1,7 @@
 //! What an entry says about a library.
 
 use super::LibraryId;
+use crate::sim::choice::choices;
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
 /// A library that takes locks.
@@ -32,8 +33,11 @@ pub struct Library {
     pub adjusts: bool,
     /// What it logs or throws when something goes wrong.
     pub messages: &'static [Message],
-    /// What helps, in the order of its documentation.
+    /// What helps, in the order of its documentation. The check tries renewal and a longer lease in
+    /// this order, and its advice for the first problem is run for real.
     pub remedies: &'static [Remedy],
+    /// What the check adds to its answer.
+    pub notes: &'static [Note],
     /// `None` if it was never run.
     pub program: Option<Program>,
 }
@@ -57,16 +61,22 @@ pub struct Field {
     pub unit: Unit,
     /// In which runs the library uses it.
     pub when: When,
+    /// Text by which its lines in the program are found, if they have no placeholder.
+    pub marks: &'static [&'static str],
 }
 
 impl Field {
     /// A setting that the library uses whenever its key matters.
     pub(super) const fn new(name: &'static str, key: &'static str, unit: Unit) -> Field {
-        Field { name, key, unit, when: When::Always }
+        Field { name, key, unit, when: When::Always, marks: &[] }
     }
 
     pub(super) const fn only(self, when: When) -> Field {
         Field { when, ..self }
+    }
+
+    pub(super) const fn marked(self, marks: &'static [&'static str]) -> Field {
+        Field { marks, ..self }
     }
 }
 
@@ -153,8 +163,68 @@ pub enum Relation {
 pub struct Message {
     /// Its words, without the parts that vary.
     pub text: &'static str,
-    /// The anchor of its entry on the page of symptoms.
-    pub symptom: &'static str,
+    /// Its entry on the page of symptoms.
+    pub symptom: SymptomId,
+}
+
+choices! {
+    /// Something that people see when their lock fails. Its word is its anchor on the page of symptoms.
+    SymptomId {
+        /// A leader on Kubernetes gives up.
+        LeaderElectionLost = "leader-election-lost",
+        /// Patroni demotes a primary.
+        PrimaryDemoted = "primary-demoted",
+        /// A waiter runs out of tries.
+        WaiterGivesUp = "waiter-gives-up",
+        /// Two instances do the same job.
+        JobRanTwice = "job-ran-twice",
+        /// The release finds the lock gone.
+        LockNotOwned = "lock-not-owned",
+        /// Clients share a pooled connection.
+        PgBouncer = "pgbouncer",
+        /// A dead client keeps a job from running.
+        JobStopped = "job-stopped",
+        /// A client that hangs keeps the lock.
+        Stuck = "stuck",
+        /// A renewal does not get through.
+        RenewalFailed = "renewal-failed",
+        /// A session ends during a freeze.
+        SessionExpired = "session-expired",
+        /// The service loses a lock.
+        TwoHolders = "two-holders",
+        /// A client frees the lock of another.
+        ForeignRelease = "foreign-release",
+    }
+}
+
+/// What a reader of the check has to know about a library, beyond the numbers of the model.
+#[derive(Debug)]
+pub struct Note {
+    /// Where the answer has it.
+    pub topic: Topic,
+    /// One or two sentences.
+    pub text: &'static str,
+}
+
+/// A place in the answer of the check.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Topic {
+    /// Beside the change of this key.
+    Change(&'static str),
+    /// Beside the limit for outages.
+    Outage,
+    /// A step of its own, if an outage costs the lock. Its first sentence says what to do.
+    OutageRemedy,
+    /// At the field of the wait, in a few words.
+    WaitField,
+    /// Beside the wait after a crash.
+    Wait,
+    /// Beside the limit for late timers.
+    Skew,
+    /// How to free a lock that a dead client has left.
+    Unlock,
+    /// What no setting of the model rules out.
+    Risk,
 }
 
 /// A change that solves a problem. The harness runs both.

@@ -6,7 +6,8 @@
 mod entry;
 
 pub use entry::{
-    Field, Language, Lengths, Library, Message, Program, Relation, Remedy, Rule, Unit, Usage, When,
+    Field, Language, Lengths, Library, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
+    Topic, Unit, Usage, When,
 };
 
 use crate::sim::choice::choices;

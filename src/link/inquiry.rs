@@ -8,7 +8,7 @@ choices! {
         /// Whether faults can make this lock fail.
         Search = "search",
 
-        /// How long a lease should be.
+        /// An old question. The page opens the check with the settings of the run.
         Lease = "lease",
     }
 }

@@ -5,8 +5,8 @@ mod snippet;
 
 pub use snippet::Snippet;
 
-use super::{Key, Params, Query, Renewal};
-use crate::library::{Field, Lengths, Library, LibraryId, Relation, Rule, When};
+use super::{Key, Params, Query, Renewal, schema};
+use crate::library::{Field, Lengths, Library, LibraryId, Relation, Rule, Topic, When};
 use crate::sim::{ClientRules, Duration, ZooKeeper};
 
 /// The value of the key `library` for a bare service.
@@ -37,6 +37,13 @@ impl Library {
     /// Its field for a key in a run, if it has one.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.key == key.name && field.applies(params))
+    }
+
+    /// Whether its documentation suggests renewal before a longer lease.
+    pub fn prefers_renewal(&self) -> bool {
+        let place = |key: &Key| self.remedies.iter().position(|it| it.change.starts_with(key.name));
+        let lease = place(&schema::LEASE);
+        place(&schema::RENEW).is_some_and(|renewal| lease.is_none_or(|it| renewal < it))
     }
 }
 
@@ -76,6 +83,12 @@ impl Params {
     /// The setting of its library for a key, if it has a library that uses one in this run.
     pub fn library_field(&self, key: &Key) -> Option<&'static Field> {
         self.library()?.field(key, self)
+    }
+
+    /// The notes of its library on a topic.
+    pub fn notes_on(&self, topic: Topic) -> impl Iterator<Item = &'static str> + use<> {
+        let notes = self.library().map_or(&[][..], |it| it.notes);
+        notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
     }
 
     pub(super) fn client_rules(&self) -> ClientRules {

@@ -5,6 +5,7 @@
 
 mod against;
 mod bounds;
+pub mod check;
 mod choices;
 mod comparison;
 pub mod faults;

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::faults;
-use super::schema::COMPARE;
+use super::schema::{COMPARE, STORAGE};
 use super::validity::Conflict;
 use crate::sim::{Policy, ServiceKind};
 
@@ -101,6 +101,24 @@ impl Notice {
         *self != Notice::MapRemoved
     }
 
+    /// The key whose value is wrong, if the notice is about one.
+    pub fn key(&self) -> Option<&'static str> {
+        match self {
+            Notice::Bad { key, .. } => Some(key),
+            Notice::Senseless { conflict, .. } => Some(conflict.word()),
+            Notice::Unavailable { .. } => Some(STORAGE.name),
+            Notice::Unknown { .. }
+            | Notice::BadFault { .. }
+            | Notice::Absent { .. }
+            | Notice::Repeated { .. }
+            | Notice::StorageWins
+            | Notice::MapRemoved
+            | Notice::InCompare(_)
+            | Notice::Others(_)
+            | Notice::TooLong => None,
+        }
+    }
+
     /// What is wrong, and what is allowed.
     pub fn mistake(&self) -> String {
         match self {
@@ -150,7 +168,7 @@ impl Notice {
                 format!("{}={value} is not possible here: {why}.", conflict.word())
             }
             Notice::MapRemoved => {
-                "ask=map: the map was removed. ask=lease shows the limits of this lock.".into()
+                "ask=map: the map was removed. Check my lock shows the limits of a lock.".into()
             }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.mistake()),
             Notice::Others(1) => "One more part of the link was not taken as it is.".into(),

@@ -288,30 +288,9 @@ impl Params {
             || self.job_of_a() == JobOfA::Renews && self.profile().expires()
     }
 
-    /// Whether `pause` can stand for the longest freeze of a client.
-    pub fn is_pause_freeze(&self) -> bool {
-        !self.is_pause_work()
-            && !matches!(self.scenario, Scenario::Outage | Scenario::Late | Scenario::Partition)
-    }
-
     /// Whether `pause` is the length of A's work.
     pub fn is_pause_work(&self) -> bool {
         matches!(self.job_of_a(), JobOfA::Works | JobOfA::Renews)
-    }
-
-    /// How long A works, whichever key says so.
-    pub fn work_of_a(&self) -> Duration {
-        if self.is_pause_work() { self.pause } else { self.work }
-    }
-
-    /// The same with another length of A's work, in the key that the scenario uses for it.
-    #[must_use]
-    pub fn with_work_of_a(self, length: Duration) -> Params {
-        if self.is_pause_work() {
-            Params { pause: length, ..self }
-        } else {
-            Params { work: length, ..self }
-        }
     }
 
     /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its

@@ -98,7 +98,7 @@ pub fn following(params: &Params) -> Option<Params> {
 }
 
 /// The usual workload and values of a service.
-fn usual(service: ServiceKind) -> Params {
+pub(super) fn usual(service: ServiceKind) -> Params {
     let link = match service {
         ServiceKind::Consul => "lease=15&pause=60",
         ServiceKind::Kubernetes => "workload=leader&lease=15&pause=30",

@@ -73,6 +73,16 @@ impl Reader {
         }
     }
 
+    /// Reads the value of a key that no run has. A wrong one gets a notice.
+    pub fn value(&mut self, key: &'static str, kind: &Kind, text: &str) -> Option<Value> {
+        self.give(key);
+        let value = kind.parse(text);
+        if value.is_none() {
+            self.notices.push(Notice::bad(key, text, kind.allowed(), String::new()));
+        }
+        value
+    }
+
     /// Checks whether the values go together. Call it once all of them are read.
     pub fn check(&mut self) {
         let given = self.query;

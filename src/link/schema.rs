@@ -218,7 +218,7 @@ keys! {
     TRIES "tries" as "A waiter’s tries": Kind::IntegerOr(ranges::TRIES, ENDLESS), "After how many tries a client of Redis, Redlock or ShedLock gives up. A scheduled job always tries once.",
         |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Word(ENDLESS), Value::Number), |value: Value| Some(value.number());
-    ONCE "once" as "Redis grants the lock only once in each period": Kind::Switch, "Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it, as Laravel’s `onOneServer()` does.",
+    ONCE "once" as "Redis grants the lock only once in each period": Kind::Switch, "Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
     TOKEN "token" as "Fencing token": Kind::Choice(TokenSource::WORDS), "Whether a Redis server counts its holders with `INCR`, as a fencing token.",
         |params| params.has_option(ServiceOption::Token), params.token, word(TokenSource::word), from_word(TokenSource::from_word);
@@ -257,7 +257,7 @@ keys! {
         "A question that stops the run until it is answered: what is stored, or who has the lock.",
         always, view.quiz, Value::Quiz, Value::quiz;
     ASK "ask": Kind::Ask,
-        "Which answer below the run is shown: the search, or the limits of the lease.",
+        "With `search`, the search below the run is open. The old `lease` opens the check with the settings of the run.",
         always, view.ask, Value::Ask, Value::ask;
     PRESENT "present": Kind::Switch, "Whether the run fills the screen, for a lecture.",
         always, view.present, Value::Switch, Value::switch;

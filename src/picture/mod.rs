@@ -4,6 +4,7 @@
 //! plotters. A [`Story`] plays in that picture. A [`Scene`] has all that the page shows of a run.
 
 mod axis;
+pub mod check;
 mod collision;
 pub mod embed;
 pub mod export;

@@ -1,6 +1,7 @@
 //! The article. It is written by hand, apart from its figures and cases.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use askama::Template;
 
@@ -14,39 +15,42 @@ const SHOWN: [&str; 3] = ["etcd#11457", "ShedLock#1502", "redisson#5698"];
 /// The width of the figures' pictures, in pixels.
 const WIDTH: f64 = 480.0;
 
-#[derive(Template, Default)]
+#[derive(Template)]
 #[template(path = "article.html")]
-struct Article {
-    /// The pictures of the figures that the template has asked for.
-    pictures: RefCell<Vec<(String, String)>>,
+pub struct Article<'a> {
+    pub figures: &'a Figures,
 }
+
+/// The pictures that templates have asked for, by the names of their files.
+#[derive(Default)]
+pub struct Figures(RefCell<BTreeMap<String, String>>);
 
 #[derive(Template)]
 #[template(path = "figure.html")]
-struct Figure {
+pub struct Figure {
     query: &'static str,
-    scene: Scene,
-    file: String,
-    height: f64,
+    pub scene: Scene,
+    pub file: String,
+    pub height: f64,
 }
 
-impl Article {
-    fn figure(&self, query: &'static str) -> Figure {
+impl Figures {
+    pub fn of(&self, query: &'static str) -> Figure {
         let scene = Scene {
             place: Place::Beside,
             ..Scene::new(Query::parse(query).0.params.settled(), None)
         };
-        let name =
-            if query.is_empty() { "usual".into() } else { query.replace(['=', '&', '.'], "-") };
+        let name = if query.is_empty() {
+            "usual".into()
+        } else {
+            query.replace(['=', '&', '.', ':', '~'], "-")
+        };
         let (file, picture) = (format!("runs/{name}.svg"), scene.still(WIDTH));
-        self.pictures.borrow_mut().push((file.clone(), image(&picture, &scene.spoken())));
+        self.0.borrow_mut().insert(file.clone(), image(&picture, &scene.spoken()));
         Figure { query, scene, file, height: picture.height }
     }
-}
 
-/// The article and its pictures, as names and contents.
-pub fn files() -> Vec<(String, String)> {
-    let article = Article::default();
-    let html = super::render(&article);
-    [vec![("article.html".into(), html)], article.pictures.into_inner()].concat()
+    pub fn into_files(self) -> BTreeMap<String, String> {
+        self.0.into_inner()
+    }
 }

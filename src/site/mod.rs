@@ -22,7 +22,7 @@ pub use guide::guide;
 pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 pub use presets::{files_of_presets, presets};
 pub use social::bitmaps;
-pub use symptoms::{SYMPTOMS, Symptom};
+pub use symptoms::{Fix, SYMPTOMS, Symptom};
 
 use std::path::Path;
 use std::{fs, io};
@@ -44,16 +44,18 @@ use render::render;
 pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let results = serde_json::from_slice(&fs::read(root.join("conformance/results.json"))?)?;
     let cases: Vec<_> = serde_json::from_slice(&fs::read(root.join("conformance/clients.json"))?)?;
+    let figures = article::Figures::default();
     let pages = [
+        ("article", render(&article::Article { figures: &figures })),
         ("first-screen", Owner::new().with(app::first_screen)),
         ("conformance", conformance(&results, &cases)),
         ("tried", tried(&results, &cases)),
-        ("incidents", render(&symptoms::Symptoms { record: &cases })),
+        ("incidents", render(&symptoms::Symptoms { record: &cases, figures: &figures })),
         ("embedding", guide()),
     ];
     let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
-        .chain(article::files())
+        .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::Types.to_string())])
         .chain([("colours.css".into(), crate::picture::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));

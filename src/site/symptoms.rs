@@ -2,35 +2,80 @@
 
 use askama::Template;
 
+use super::article::Figures;
 use super::incidents::{INCIDENTS, Incident};
+use crate::analysis::adviser::{Risk, advise};
 use crate::analysis::{Run, explain};
 use crate::conformance::clients::Case;
-use crate::library::{Library, Message};
+use crate::library::{Library, Message, SymptomId};
 use crate::link::Query;
+use crate::link::check::CheckQuery;
+use crate::text::check::symptoms::{SymptomWords, symptom_words};
+use crate::text::check::{Answer, risk_words};
 use crate::text::library::cause_name;
-use crate::text::{Verdict, verdict};
+use crate::text::{Verdict, service_name, verdict};
 
 /// Something that people see when their lock fails.
 pub struct Symptom {
     /// Its anchor on the page.
-    pub id: &'static str,
-    /// The complaint, in words that people search for.
-    pub title: &'static str,
-    /// Messages of programs without an entry in `library`. Those with one name their symptom.
-    pub other_messages: &'static [&'static str],
+    pub id: SymptomId,
     /// The usual cause.
     pub cause: &'static str,
     /// The query of a run that shows it.
     pub run: &'static str,
-    /// Each fix with its price, and the query of its run.
-    pub fixes: &'static [(&'static str, &'static str)],
+    /// The query of the check whose changes are the fix.
+    pub check: &'static str,
+    /// What that check has to warn of, since no setting rules it out.
+    pub risk: Option<Risk>,
     /// The labels of the [`INCIDENTS`] that belong here.
     pub incidents: &'static [&'static str],
     /// More reports, as paths on GitHub.
     pub reports: &'static [&'static str],
 }
 
+/// What the check says about a symptom.
+pub struct Fix {
+    /// Its answer.
+    pub answer: Answer,
+    /// What it says about the symptom's risk.
+    pub warning: Option<String>,
+    /// The query of the symptom's run with the proposed settings, if those are others.
+    pub run: Option<String>,
+    /// The query that opens the check.
+    pub query: String,
+}
+
 impl Symptom {
+    /// Asks the check.
+    pub fn fix(&self) -> Fix {
+        let query = CheckQuery { symptom: Some(self.id), ..CheckQuery::parse(self.check).0 };
+        let advice = advise(&query);
+        let risk = advice.risks.iter().find(|(risk, _)| Some(*risk) == self.risk);
+        let run = advice.retrial.and(advice.replay(Query::parse(self.run).0.params));
+        Fix {
+            answer: Answer::of(&advice),
+            warning: risk.map(|(risk, run)| risk_words(*risk, run)),
+            run: run.map(|it| Query::from(it).print()),
+            query: query.print(),
+        }
+    }
+
+    fn words(&self) -> SymptomWords {
+        symptom_words(self.id)
+    }
+
+    /// The libraries and services with which it is seen.
+    fn systems(&self) -> String {
+        let others = self.words().other_messages.iter().map(|(_, lock)| *lock);
+        let locks = [self.check].into_iter().chain(others).map(|it| CheckQuery::parse(it).0.lock);
+        let named = locks.map(|it| it.library().map_or(service_name(it.service), |it| it.name));
+        let mut names: Vec<&str> = Vec::new();
+        for name in named.chain(self.library_messages().map(|(it, _)| it.name)) {
+            names.extend((!names.contains(&name)).then_some(name));
+        }
+        names.join(", ")
+    }
+
     /// The messages that libraries print for it.
     fn library_messages(&self) -> impl Iterator<Item = (&'static Library, &'static Message)> {
         let all =
@@ -49,6 +94,8 @@ impl Symptom {
 pub struct Symptoms<'a> {
     /// The real runs, which show what brings each message about.
     pub record: &'a [Case],
+    /// The pictures that the template has asked for.
+    pub figures: &'a Figures,
 }
 
 impl Symptoms<'_> {
@@ -76,181 +123,110 @@ fn verdict_of(query: &str) -> Verdict {
 /// All symptoms. The model says how each run ends.
 pub static SYMPTOMS: &[Symptom] = &[
     Symptom {
-        id: "leader-election-lost",
-        title: "My Kubernetes operator restarts when the API server is away",
-        // controller-runtime and the components of Kubernetes end with these.
-        other_messages: &["leader election lost", "leaderelection lost"],
+        id: SymptomId::LeaderElectionLost,
         cause: "The leader could not renew its Lease within RenewDeadline, so it stopped on purpose. The default is 10 s. A restart of the control plane can take longer.",
         run: "library=client-go&scenario=outage&pause=60",
-        fixes: &[(
-            "Raise RenewDeadline to twice your longest outage, since a request that hangs uses up half of it. Raise LeaseDuration with it: 2 min 10 s and 2 min 20 s cover one minute. The price: after a crash, the takeover takes about as long as the lease.",
-            "library=client-go&scenario=outage&lease=140&pause=60&deadline=130",
-        )],
+        check: "library=client-go&outage=60&guards=work",
+        risk: None,
         incidents: &[],
         reports: &["Mellanox/network-operator/pull/3256", "rabbitmq/cluster-operator/issues/1083"],
     },
     Symptom {
-        id: "primary-demoted",
-        title: "Patroni demotes a healthy primary when etcd is away",
-        other_messages: &[],
+        id: SymptomId::PrimaryDemoted,
         cause: "The primary could not renew its leader key within retry_timeout, so it stopped taking writes on purpose. The default is 10 s. If your settings break its rule, Patroni warns and lowers them.",
         run: "library=patroni&scenario=outage&pause=19",
-        fixes: &[(
-            "Raise retry_timeout to 4 s above your longest outage, and keep ttl at least loop_wait + 2 × retry_timeout. The price: after a crash, the takeover takes about as long as the ttl.",
-            "library=patroni&scenario=outage&lease=60&pause=19&deadline=25",
-        )],
+        check: "library=patroni&outage=19&guards=work",
+        risk: None,
         incidents: &[],
         reports: &["patroni/patroni/issues/1195", "patroni/patroni/issues/2167"],
     },
     Symptom {
-        id: "waiter-gives-up",
-        title: "Acquiring fails after a few seconds, though nothing is broken (Redlock, redsync)",
-        other_messages: &[],
+        id: SymptomId::WaiterGivesUp,
         cause: "The holder worked for longer than the waiter tried. node-redlock gives up after about 2 s, and redsync after about 5 s. Both use the same words if a release finds the lock gone.",
         run: "library=node-redlock&scenario=normal&work=3",
-        fixes: &[(
-            "Allow enough tries for your longest wait, here a retryCount of 30. The price: a waiter needs longer to report a lock that is stuck.",
-            "library=node-redlock&scenario=normal&work=3&tries=31",
-        )],
+        check: "library=node-redlock&work=3&guards=work",
+        risk: None,
         incidents: &[],
         reports: &["mike-marcacci/node-redlock/issues/168", "mike-marcacci/node-redlock/issues/51"],
     },
     Symptom {
-        id: "job-ran-twice",
-        title: "A scheduled job ran twice, on two instances (ShedLock, Spring, Laravel, cron)",
-        other_messages: &[],
+        id: SymptomId::JobRanTwice,
         cause: "The first instance finished and released the lock. The second timer fired a little later, and found it free. So e-mails or invoices were sent twice, though the jobs never overlapped.",
         run: "library=shedlock&scenario=late&pause=2",
-        fixes: &[
-            (
-                "Set lockAtLeastFor above the largest gap between your timers, here to 5 min. Keep lockAtMostFor above the work, and turn on usingDbTime(). The price: the job cannot run again during that time.",
-                "library=shedlock&scenario=late&pause=2&hold=300&dbtime=on",
-            ),
-            (
-                "In Laravel, add onOneServer(). It takes a lock for each due minute, and does not release it. All servers need the same cache.",
-                "library=laravel&scenario=late&pause=2&once=on",
-            ),
-            (
-                "Send an idempotency key, so that the receiver drops the second message. This works however late a timer is.",
-                "library=shedlock&scenario=late&storage=idempotent&pause=2",
-            ),
-        ],
+        check: "library=shedlock&work=30&skew=2",
+        risk: None,
         incidents: &[],
         reports: &["lukas-krecan/ShedLock/issues/8", "lukas-krecan/ShedLock/issues/231"],
     },
     Symptom {
-        id: "lock-not-owned",
-        title: "The release fails, because the work took longer than the timeout",
-        other_messages: &[],
+        id: SymptomId::LockNotOwned,
         cause: "The Redis lock expired during the work, and another worker could get in. The error comes only at the release, after the harm. Here the work takes 40 s, and the timeout is 30 s. With Redisson, it mostly means a lease time below the work; unlocking from another thread gives the same error.",
         run: "library=redis-py&scenario=normal&lease=30&work=40",
-        fixes: &[
-            (
-                "Set the timeout above your longest work plus your longest freeze, here to 60 s. The price: after a crash, the others wait that long.",
-                "library=redis-py&scenario=normal&lease=60&work=40",
-            ),
-            (
-                "Or renew the lock during the work, in redis-py with reacquire(). This does not help against a freeze.",
-                "library=redis-py&scenario=normal&lease=30&renew=on&work=40",
-            ),
-        ],
+        check: "library=redis-py&lease=30&work=40&guards=work",
+        risk: None,
         incidents: &["redsync#6", "ShedLock#1502"],
         reports: &["dimagi/commcare-hq/pull/10749"],
     },
     Symptom {
-        id: "pgbouncer",
-        title: "A PostgreSQL advisory lock behind PgBouncer lets two workers in, or is never released",
-        other_messages: &["you don't own a lock of type ExclusiveLock"],
+        id: SymptomId::PgBouncer,
         cause: "In transaction mode, the lock belongs to a connection of the pool. Another worker on that connection gets the lock too. An unlock on another connection frees nothing.",
         run: "service=postgres&scenario=normal&pool=transaction",
-        fixes: &[
-            (
-                "Use pg_advisory_xact_lock, and write in the same transaction. The price: that transaction stays open during the work, and a frozen worker blocks the others.",
-                "service=postgres&scenario=normal&storage=transaction&pool=transaction",
-            ),
-            (
-                "Or take the lock on a direct connection, or in session mode. The price: one connection for each worker.",
-                "service=postgres&scenario=normal",
-            ),
-        ],
+        check: "service=postgres&pool=transaction&work=1&guards=work",
+        risk: None,
         incidents: &[],
         reports: &["goauthentik/authentik/issues/23876", "alphagov/govuk-puppet/pull/7920"],
     },
     Symptom {
-        id: "job-stopped",
-        title: "A scheduled job has not run since a deploy or a crash (Laravel, withoutOverlapping)",
-        other_messages: &[],
+        id: SymptomId::JobStopped,
         cause: "The job was killed while it had the lock. Every later run is skipped until the lock expires. Laravel’s default is 24 h.",
         run: "library=laravel&scenario=crash&every=10m",
-        fixes: &[(
-            "Set the expiry a little above your longest work, here to 5 min. The price: a job that takes longer can overlap with the next one.",
-            "library=laravel&scenario=crash&lease=300&every=10m",
-        )],
+        check: "library=laravel&every=10m&work=40&guards=work",
+        risk: None,
         incidents: &[],
         reports: &["laravel/framework/issues/36964", "laravel/framework/pull/40135"],
     },
     Symptom {
-        id: "stuck",
-        title: "The lock is stuck: a watchdog renews it for ever (Redisson, deadlock)",
-        other_messages: &[],
+        id: SymptomId::Stuck,
         cause: "The work hangs, but the library renews the lock from another thread. Everybody else waits until that process ends.",
         run: "library=redisson&scenario=hang",
-        fixes: &[(
-            "Give the lock a lease time. That turns the watchdog off. The price: work that takes longer loses the lock.",
-            "library=redisson&scenario=hang&renew=off",
-        )],
+        check: "library=redisson&work=40&guards=work",
+        risk: Some(Risk::Hang),
         incidents: &[],
         reports: &["redisson/redisson/issues/1626", "redisson/redisson/issues/5115"],
     },
     Symptom {
-        id: "renewal-failed",
-        title: "The lock expired although it is renewed",
-        other_messages: &[],
-        cause: "The holder could not reach the lock service for a whole lease, and worked on.  It could still reach its database. node-redlock also refuses to extend a lock for which it has waited longer than its duration.",
+        id: SymptomId::RenewalFailed,
+        cause: "The holder could not reach the lock service for a whole lease, and worked on. It could still reach its database. node-redlock also refuses to extend a lock for which it has waited longer than its duration.",
         run: "library=redisson&scenario=partition&pause=60",
-        fixes: &[(
-            "Stop the work when no renewal has got through for a lease. The price: that work has to be done again.",
-            "library=redisson&scenario=partition&pause=60&obey=on",
-        )],
+        check: "library=redisson&work=60&outage=60&guards=work",
+        risk: Some(Risk::WorksOn),
         incidents: &["redisson#5698", "redisson#3636", "curator#727", "consul#9788"],
         reports: &[],
     },
     Symptom {
-        id: "session-expired",
-        title: "The session expired after a long pause (ZooKeeper, etcd, Consul)",
-        other_messages: &["Session has expired", "Lock lost, killing child"],
+        id: SymptomId::SessionExpired,
         cause: "A garbage collection or a suspended machine froze the client and its renewals. It can write once more before it notices.",
         run: "library=curator&pause=50",
-        fixes: &[(
-            "Let the storage check a fencing token, on reads and writes. The price: the late client has to start over.",
-            "library=curator&storage=fencing&mark=on&pause=50",
-        )],
+        check: "library=curator&work=1&freeze=50",
+        risk: None,
         incidents: &["bigdata#25", "redbeat#218", "etcd#11457", "etcd#9921"],
         reports: &[],
     },
     Symptom {
-        id: "two-holders",
-        title: "Two clients have a Redis lock at once, after a failover or a clock jump",
-        other_messages: &[],
+        id: SymptomId::TwoHolders,
         cause: "Redis lost the key before its time. A replica had not copied it yet, or the server’s clock jumped past its expiry.",
         run: "service=redis&scenario=failover",
-        fixes: &[(
-            "Write only if the version that you read is still there. The price: one of the two has to try again.",
-            "service=redis&scenario=failover&storage=conditional",
-        )],
+        check: "service=redis&work=1&freeze=1",
+        risk: Some(Risk::Restart),
         incidents: &["redbeat#163", "redis#416", "redlock-rb#36"],
         reports: &[],
     },
     Symptom {
-        id: "foreign-release",
-        title: "One client released another client’s lock",
-        other_messages: &[],
+        id: SymptomId::ForeignRelease,
         cause: "A late client deleted the key without checking its owner. That let a third client in beside the second.",
         run: "service=redis&scenario=custom&lease=10&work=5&clients=3&seed=3&faults=pause:A:write~0.01:7&release=naive",
-        fixes: &[(
-            "Store a random value in the key. Compare it and delete the key in one script.",
-            "service=redis&scenario=custom&lease=10&work=5&clients=3&seed=3&faults=pause:A:write~0.01:7",
-        )],
+        check: "service=redis&lease=10&release=naive&clients=3&work=5&freeze=7&guards=work",
+        risk: None,
         incidents: &["laravel#26213"],
         reports: &[],
     },

@@ -1,9 +1,11 @@
 //! The words on the button below the verdict.
 
-use super::names::{policy_name, workload_name};
+use super::check::{action, length_name};
+use super::names::{list, policy_name, workload_name};
 use super::phrases::{happens, number, seconds};
-use crate::analysis::next_step::{Benefit, Means, NextStep, Variation};
-use crate::link::Params;
+use crate::analysis::next_step::{Benefit, Changed, Means, NextStep, Variation};
+
+use crate::link::{Key, Params, schema};
 use crate::sim::Policy;
 
 /// The words on the button for a next step.
@@ -87,34 +89,31 @@ fn means(means: Means, params: &Params) -> String {
         Means::FenceReads { was_fenced: false } => {
             "send a fencing token with writes and reads".into()
         }
-        Means::OwnConnection => "take the lock on a connection of its own".into(),
-        Means::DatabaseClock => "use the database’s clock".into(),
-        Means::Keepalive => {
-            format!("let TCP keepalive give up after {}", seconds(params.keepalive))
-        }
-        Means::Lease(lease) => format!("use a lease of {}", seconds(lease)),
-        Means::Hold { with_lease } => {
-            let lease = if with_lease { ", with a lease as long" } else { "" };
-            format!("keep the lock for at least {}{lease}", seconds(params.hold))
-        }
-        Means::NoHold => "drop the minimum hold".into(),
-        Means::ReleaseAfterCommit => "release the lock after the commit".into(),
+        Means::Settings(changed) => settings(changed, params),
+        Means::ReleaseAfterCommit => action(&schema::UNLOCK, params),
         Means::ReleaseAtShutdown => "release the lock at shutdown".into(),
-        Means::Renewal => "renew the lease during the work".into(),
-        Means::StopInTime => "stop by the clock when the lease is over".into(),
+        Means::Renewal => action(&schema::RENEW, params),
+        Means::StopInTime => action(&schema::OBEY, params),
         Means::NoRenewal => "do not renew, so that the lease limits the work".into(),
         Means::Retry => "let clients begin again".into(),
-        Means::Tries(tries) => format!("let a waiter try {tries} times"),
-        Means::OncePerPeriod => "take the lock only once in each period".into(),
         Means::Period => format!("run it only every {}", seconds(params.every)),
         Means::HealthCheck(client, after) => {
             format!("let a health check kill {client} after {}", seconds(after))
         }
-        Means::Deadline { deadline, lease: None } => {
-            format!("use a deadline of {}", seconds(deadline))
-        }
-        Means::Deadline { deadline, lease: Some(lease) } => {
-            format!("deadline {}, lease {}: a slower takeover", seconds(deadline), seconds(lease))
-        }
     }
+}
+
+/// The new lengths in one clause, and each other change in a clause of its own.
+fn settings(changed: Changed, params: &Params) -> String {
+    let length = |key: &Key| {
+        Some(format!(
+            "a {} of {}",
+            length_name(key)?,
+            seconds((key.get)(&(*params).into()).length()?)
+        ))
+    };
+    let lengths: Vec<String> = changed.keys().filter_map(length).collect();
+    let lengths = (!lengths.is_empty()).then(|| format!("use {}", list(&lengths)));
+    let others = changed.keys().filter(|key| length(key).is_none()).map(|key| action(key, params));
+    lengths.into_iter().chain(others).collect::<Vec<String>>().join("; ")
 }

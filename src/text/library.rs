@@ -7,7 +7,7 @@ use crate::link::{BrokenRule, Params};
 use crate::sim::FaultKind;
 
 /// What a reader gets to copy.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct Printed {
     /// Code, or else a line for each setting.
     pub text: String,

@@ -5,7 +5,7 @@
 //! vocabulary with the [`verdict()`] and the [`labels`].
 
 mod button;
-pub mod chooser;
+pub mod check;
 pub mod comparison;
 pub mod editor;
 mod facts;

@@ -110,6 +110,13 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".cap", "B’s data is lost.");
     });
 
+    test("the check gets its answer from a worker", async () => {
+      await open();
+      await (await find("header a[href='check.html']")).click();
+      await (await find("#field-work")).sendKeys("40");
+      await says("#answer h2", "A freeze of 5 s can cost you the lock.");
+    });
+
     test("words of the sentence are controls", async () => {
       await open();
       const service = await find("select[aria-label='Lock service']");

@@ -220,7 +220,8 @@ fn only_the_model_the_link_and_the_text_match_on_a_workload_or_a_fault() {
 
 #[test]
 fn the_text_neither_runs_the_model_nor_reads_its_events() {
-    let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Report::of", "Search::new"];
+    let runs =
+        ["World", "Trace::of", "Outcome::of", "Run::of", "Limits::of", "advise(", "Search::new"];
     assert_unused("text", &runs);
     assert_unused(
         "text",

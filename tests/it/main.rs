@@ -3,6 +3,7 @@
 mod analysis;
 mod architecture;
 #[cfg(feature = "cli")]
+mod check;
 mod cli;
 mod conformance;
 mod course;

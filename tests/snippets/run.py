@@ -1,295 +1,281 @@
-"""Runs every answer of the chooser as a whole program. `cargo xtask test` runs this.
+"""Runs the recipes that the page shows. `cargo xtask test --only snippets` runs this.
 
-Each line of answers.txt names the files of one answer. tests/it/text/chooser.rs keeps it complete.
+Each test class names its file in `recipe`. A report starts as ">", and each writer appends its name.
 """
 
-import functools
-import json
 import os
 import re
-import select
-import signal
+import socket
 import subprocess
 import sys
 import unittest
-from base64 import b64decode, b64encode
-from contextlib import ExitStack
+from base64 import b64decode
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from http.client import HTTPResponse
 from pathlib import Path
-from urllib.request import urlopen
 
 import boto3
 import psycopg2
-import redis
-from kazoo.client import KazooClient
+from botocore.exceptions import ClientError
+from werkzeug import Request, Response
 
 sys.dont_write_bytecode = True
 import servers
 from servers import HOST, eventually
 
-HERE = Path(__file__).parent
-SNIPPETS = HERE.parents[1] / "src" / "text" / "chooser" / "snippets"
-ANSWERS = (HERE / "answers.txt").read_text().splitlines()
-JDBC = f"jdbc:postgresql://{HOST}:{servers.POSTGRES}/reports?user=me"
-CALLS = {
-    "again.py": "report.change_report(work)",
-    "etcd-dynamo.go": "Change(ctx, cli, dynamo, work)",
-    "etcd-sql.go": "Change(ctx, cli, db, work)",
-    "etcd-try.go": 'Make(ctx, cli, func() { work("") })',
-    "etcd-txn.go": "Change(ctx, cli, work)",
-    "idempotent.py": f'print(report.pay("http://{HOST}:{servers.AWS}/payments", 4711, b"9").decode())',
-    "postgres-sql.py": "report.change_report(work)",
-    "postgres-try.py": "report.make_report(work)",
-    "redis-try.py": "report.make_report(work)",
-    "redis-wait.py": "report.change_report(work)",
-    "zookeeper-dynamo.py": "report.change_report(work)",
-    "zookeeper-sql.java": f'Report.change("{JDBC}", Main::work)',
-    "zookeeper-try.java": 'Report.make(() -> work(""))',
-}
-LOCKS, TOKENS = "etcd|redis|zookeeper", "(etcd|postgres|zookeeper)-(?!try)"
-REFUSED = "no rows|stale token|the lock is gone|ConditionalCheckFailedException|idle-in-transaction|closed"
+RECIPES = Path(__file__).resolve().parents[2] / "src" / "text" / "check" / "recipes"
 
 
 def setUpModule():
-    global aws, r, redis_server, s3, sql, table, zk
-    aws, redis_server = servers.Aws(), servers.start_redis()
+    global aws
+    aws = servers.Aws()
     servers.start_etcd()
-    servers.start_zookeeper()
     servers.start_postgres()
-    eventually(lambda: etcd("lease/leases"))
-    r, zk = redis.Redis(HOST, servers.REDIS), KazooClient(f"{HOST}:{servers.ZOOKEEPER}")
-    zk.start(60)
-    unittest.addModuleCleanup(zk.stop)
-    sql = psycopg2.connect("dbname=reports").cursor()
-    sql.connection.autocommit = True
-    s3 = boto3.resource("s3").create_bucket(Bucket="reports").Object("7")
-    table = boto3.resource("dynamodb").create_table(
-        TableName="report",
-        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
-        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
-        BillingMode="PAY_PER_REQUEST",
-    )
 
 
-def etcd(path, **fields):
-    body = json.dumps(fields, default=lambda raw: b64encode(raw).decode())
-    with urlopen(f"{os.environ['ETCD']}/v3/{path}", body.encode(), 60) as response:
-        return json.load(response)
+def read(recipe):
+    return (RECIPES / recipe).read_text()
 
 
-def source(answer):
-    return "\n".join((SNIPPETS / name).read_text() for name in answer.split())
+def statements(recipe):
+    """The statements of an SQL recipe, with parameters as psycopg2 spells them."""
+    code = re.sub(r":(\w+)", r"%(\1)s", re.sub("--.*", "", read(recipe)))
+    return [statement for statement in code.split(";") if statement.strip()]
 
 
-@functools.cache
-def build(answer):
-    """Returns the command that runs an answer, and its folder."""
-    code, language, folder = source(answer), answer.split(".")[-1], Path(servers.folder())
-    lease = "Main.lease" if language == "java" else "lease"
-    for old, new in {
-        "LEASE_SECONDS": lease,
-        "LEASE_MILLIS": f"{lease} * 1000",
-        '"localhost", 6379': f'"{HOST}", {servers.REDIS}',
-        "localhost:2181": f"{HOST}:{servers.ZOOKEEPER}",
-        "package report": "package main",
-        # Debian has the client of etcd 3.4, under its older path.
-        "etcd/client/v3": "etcd/clientv3",
-    }.items():
-        code = code.replace(old, new)
-    main, report = f"main.{language}", f"report.{language}"
-    (folder / report).write_text(code)
-    (folder / main).write_text((HERE / main).read_text().replace("CALL", CALLS[answer.split()[-1]]))
-    compiler, command = {
-        "go": (["env", "GO111MODULE=off", "GOPATH=/usr/share/gocode", "go", "build"], ["./main"]),
-        "java": (["javac", "-cp", servers.CLASSPATH], [*servers.JAVA, "Main"]),
-        "py": ([sys.executable, "-m", "py_compile"], [sys.executable, "-u", main]),
-    }[language]
-    subprocess.check_call([*compiler, main, report], cwd=folder)
-    return command, folder
+def connect():
+    connection = psycopg2.connect("")
+    connection.autocommit = True
+    return closing(connection)
 
 
-class Client(subprocess.Popen):
-    """A process that runs an answer, with a lease in seconds.
+def query(statement, parameters=None):
+    with connect() as connection, connection.cursor() as sql:
+        sql.execute(statement, parameters)
+        return sql.fetchall() if sql.description else None
 
-    Its work prints "working", reads a line and appends it to the report, or throws on "fail". At the
-    end it prints "done" or the error. It stays alive, so that its exit cannot release a lock.
+
+def reset_database(recipe):
+    query("""
+        DROP TABLE IF EXISTS report, payment, request;
+        CREATE TABLE report AS SELECT 7 AS id, '>' AS body;
+        CREATE TABLE payment (invoice int, amount int CHECK (amount > 0))""")
+    for migration in re.findall("-- Once:\n-- (.*)", read(recipe)):
+        query(migration)
+
+
+def wait_until_blocked():
+    """Returns when a session of PostgreSQL waits for a lock."""
+    eventually(lambda: query("SELECT pid FROM pg_locks WHERE NOT granted")[0])
+
+
+class Writer:
+    """A recipe that changes the report.
+
+    `write(change)` runs it, and returns whether the storage accepted the write. The recipe calls
+    `change` between its read and its write. `stored()` returns the report.
     """
 
-    def __init__(self, answer, lease):
-        (command, folder), pipe = build(answer), subprocess.PIPE
-        env = os.environ | {"LEASE": str(lease)}
-        super().__init__(command, cwd=folder, env=env, stdin=pipe, stdout=pipe, bufsize=0)
-
-    def read(self, timeout=60):
-        is_ready = select.select([self.stdout], [], [], timeout)[0]
-        return self.stdout.readline().decode().strip() if is_ready else None
-
-    def finish(self, line):
-        self.stdin.write(f"{line}\n".encode())
-        return self.read()
+    def test_a_lone_writer_succeeds_again_and_again(self):
+        self.assertTrue(self.write(lambda body: body + "A"))
+        self.assertTrue(self.write(lambda body: body + "B"))
+        self.assertEqual(self.stored(), ">AB")
 
 
-def reset(answer):
-    sql.execute("DROP TABLE IF EXISTS report; CREATE TABLE report AS SELECT 7 AS id, '>' AS body")
-    for migration in re.findall("Once: (.*)", source(answer)):
-        sql.execute(migration)
-    table.put_item(Item={"id": "7", "body": ">"})
-    s3.put(Body=">")
-    etcd("kv/put", key=b"report/7", value=b">")
-    etcd("kv/deleterange", key=b"/locks/", range_end=b"/locks0")
-    zk.delete("/locks", recursive=True)
-    r.flushall()
+class VersionCheck(Writer):
+    def test_the_late_writer_is_refused_and_succeeds_after_it_reads_again(self):
+        def overtaken(body):
+            self.assertTrue(self.write(lambda body: body + "B"))
+            return body + "A"
+
+        self.assertFalse(self.write(overtaken))
+        self.assertEqual(self.stored(), ">B")
+        self.assertTrue(self.write(lambda body: body + "A"))
+        self.assertEqual(self.stored(), ">BA")
 
 
-def stored(answer):
-    if "sql" in answer:
-        sql.execute("SELECT body FROM report")
-        return sql.fetchone()[0]
-    if "dynamo" in answer:
-        return table.get_item(Key={"id": "7"})["Item"]["body"]
-    if "s3" in answer:
-        return s3.get()["Body"].read().decode()
-    return b64decode(etcd("kv/range", key=b"report/7")["kvs"][0]["value"]).decode()
+class SqlWriter:
+    def setUp(self):
+        reset_database(self.recipe)
+
+    def write(self, change, timeout="30s"):
+        parameters = {"id": 7}
+        with connect() as connection, connection.cursor() as sql:
+            for statement in statements(self.recipe):
+                sql.execute(statement.replace("30s", timeout), parameters)
+                if sql.description:
+                    parameters.update(zip([it.name for it in sql.description], sql.fetchone()))
+                    parameters["body"] = change(parameters["body"])
+                if sql.statusmessage == "UPDATE 0":
+                    return False
+        return True
+
+    def stored(self):
+        return query("SELECT body FROM report")[0][0]
 
 
-def leases(answer):
-    """The lease of each lock at the server, in seconds. Redis tells only how much of it is left."""
-    if "postgres" in answer:
-        # One session cannot see the timeout of another.
-        sql.execute("SELECT NULL FROM pg_locks WHERE locktype = 'advisory'")
-        return sql.fetchall()
-    if "etcd" in answer:
-        keys = etcd("kv/range", key=b"/locks/", range_end=b"/locks0").get("kvs", [])
-        return [int(etcd("lease/timetolive", ID=key["lease"])["grantedTTL"]) for key in keys]
-    if "zookeeper" in answer:
-        path = re.search('"(/locks/.*?)"', source(answer))[1]
-        nodes = zk.get_children(path) if zk.exists(path) else []
-        sessions = [zk.exists(f"{path}/{node}").ephemeralOwner for node in nodes]
-        return [int(re.search(rf"sid={it:#x},.*?to=(\d+)", zk.command(b"cons"))[1]) / 1000 for it in sessions]
-    return [r.ttl(key) for key in r.keys()]
+class SqlVersion(SqlWriter, VersionCheck, unittest.TestCase):
+    recipe = "version.sql"
 
 
-def each(pattern):
-    """Runs a test for every answer whose file names match."""
+class RowLock(SqlWriter, Writer, unittest.TestCase):
+    recipe = "row-lock.sql"
 
-    def decorate(test):
-        def run(self):
-            answers = [answer for answer in ANSWERS if re.search(pattern, answer)]
-            self.assertTrue(answers)
-            for answer in answers:
-                with self.subTest(answer), ExitStack() as self.cleanup:
-                    reset(answer)
-                    test(self, answer)
+    def test_the_second_writer_waits_and_nothing_is_lost(self):
+        def meet_b(body):
+            pool.submit(self.write, lambda body: body + "B")
+            wait_until_blocked()
+            return body + "A"
 
-        return run
+        with ThreadPoolExecutor() as pool:
+            self.write(meet_b)
+        self.assertEqual(self.stored(), ">AB")
 
-    return decorate
+    def test_a_frozen_writer_loses_the_row_and_cannot_commit(self):
+        def freeze_until_b_has_written(body):
+            self.write(lambda body: body + "B")
+            return body + "A"
+
+        with self.assertRaises(psycopg2.Error):
+            self.write(freeze_until_b_has_written, timeout="1s")
+        self.assertEqual(self.stored(), ">B")
 
 
-class Answers(unittest.TestCase):
-    def start(self, answer, lease=33, says="working"):
-        client = self.cleanup.enter_context(Client(answer, lease))
-        self.cleanup.callback(client.kill)
-        self.assertEqual(client.read(60 if says else 2), says)
-        return client
+class Etcd(VersionCheck, unittest.TestCase):
+    recipe = "etcd.sh"
 
-    def overtake(self, answer):
-        """A freezes in its work until its lease is over. It wakes when B is at work too."""
-        a = self.start(answer, lease=2)
-        a.send_signal(signal.SIGSTOP)
-        eventually(lambda: self.assertEqual(leases(answer), []))
-        b = self.start(answer)
-        a.send_signal(signal.SIGCONT)
-        return a, b
+    def setUp(self):
+        subprocess.check_output(["etcdctl", "put", "report/7", ">"])
 
-    def assert_released(self, answer):
-        if "postgres" in answer:
-            # The server ends a session a moment after its client has closed it.
-            sql.execute("SET LOCAL lock_timeout = '10s'; SELECT pg_advisory_xact_lock(7)")
-        self.assertEqual(leases(answer), [])
+    def write(self, change):
+        # The script's `change` passes the old text to this test, and waits for the new one.
+        script = "exec 3<&0 4>&1; change() { base64 -w0 >&4; echo >&4; cat <&3; }\n" + read(self.recipe)
+        pipe = subprocess.PIPE
+        with subprocess.Popen(["bash", "-c", script], stdin=pipe, stdout=pipe, text=True) as bash:
+            old = b64decode(bash.stdout.readline()).decode()
+            output, _ = bash.communicate(change(old), timeout=60)
+        self.assertIn((output.split()[0], bash.returncode), [("SUCCESS", 0), ("FAILURE", 1)])
+        return bash.returncode == 0
 
-    @each("postgres")
-    def test_an_advisory_lock_is_released_when_the_work_throws(self, answer):
-        self.assertIn("the work failed", self.start(answer).finish("fail"))
-        self.assert_released(answer)
+    def stored(self):
+        get = ["etcdctl", "get", "report/7", "--print-value-only"]
+        return subprocess.check_output(get, text=True).removesuffix("\n")
 
-    @each(LOCKS)
-    def test_the_lock_has_the_lease_and_is_released_when_the_work_throws(self, answer):
-        a = self.start(answer)
-        self.assertAlmostEqual(leases(answer)[0], 33, delta=5 if "redis" in answer else 0)
-        self.assertIn("the work failed", a.finish("fail"))
-        self.assertEqual(leases(answer), [])
+    def test_special_characters_and_empty_text_are_kept(self):
+        for text in ["""-x "a" 'b' \\n $HOME %s é\t\n\ndel report/7""", ""]:
+            self.assertTrue(self.write(lambda _: text))
+            self.assertTrue(self.write(lambda body: body))
+            self.assertEqual(self.stored(), text)
 
-    @each("zookeeper")
-    def test_zookeeper_grants_4_to_40_seconds(self, answer):
-        for asked, granted in [(3, 4), (120, 40)]:
-            a = self.start(answer, asked)
-            self.assertEqual(leases(answer), [granted])
-            self.assertEqual(a.finish("A"), "done")
 
-    @each(f"{TOKENS}|wait")
-    def test_a_second_client_waits_for_the_lock(self, answer):
-        a, b = self.start(answer), self.start(answer, says=None)
-        self.assertEqual([a.finish("A"), b.read(), b.finish("B")], ["done", "working", "done"])
-        self.assertEqual((stored(answer), leases(answer)), (">AB", []))
+class AwsWriter(VersionCheck):
+    def write(self, change):
+        try:
+            exec(read(self.recipe), {"change": change})
+        except ClientError as error:
+            if error.response["Error"]["Code"] != self.conflict:
+                raise
+            return False
+        return True
 
-    @each("try")
-    def test_an_expired_holder_leaves_the_new_lock_alone_and_others_skip_the_work(self, answer):
-        a, b = self.overtake(answer)
-        self.assertEqual(a.finish("A"), "done")
-        self.start(answer, says="done")
-        self.assertEqual(b.finish("B"), "done")
-        self.assert_released(answer)
+    def test_a_lost_answer_does_not_look_like_a_conflict(self):
+        def lose_answer(body):
+            aws.loses_next_answer = True
+            return body + "A"
 
-    @each(TOKENS)
-    def test_an_expired_holder_is_refused_even_before_the_new_one_writes(self, answer):
-        a, b = self.overtake(answer)
-        self.assertRegex(a.finish("A"), REFUSED)
-        self.assertEqual((stored(answer), len(leases(answer))), (">", 1))
-        self.assertEqual((b.finish("B"), stored(answer)), ("done", ">B"))
+        with self.assertRaisesRegex(ClientError, "500"):
+            self.write(lose_answer)
+        self.assertEqual(self.stored(), ">A")
 
-    @each("etcd-(sql|dynamo)")
-    def test_a_waiter_whose_key_has_expired_gets_no_token(self, answer):
-        self.start(answer)
-        b = self.start(answer, says=None)
-        eventually(lambda: self.assertEqual(len(leases(answer)), 2))
-        etcd("kv/deleterange", key=b"/locks/", range_end=b"/locks0")
-        self.assertEqual(b.read(), "the lock is gone")
 
-    @each("version")
-    def test_a_client_with_an_old_version_begins_again(self, answer):
-        a, b = self.overtake(answer)
-        self.assertEqual([b.finish("B"), a.finish("A"), a.finish("A")], ["done", "working", "done"])
-        self.assertEqual(stored(answer), ">BA")
+class DynamoDb(AwsWriter, unittest.TestCase):
+    recipe, conflict = "dynamodb.py", "ConditionalCheckFailedException"
 
-    @each("(dynamo|s3)-version")
-    def test_a_write_whose_answer_is_lost_is_not_applied_twice(self, answer):
-        a = self.start(answer)
-        aws.loses_next_answer = True
-        self.assertIn("500", a.finish("A"))
-        self.assertEqual(stored(answer), ">A")
+    def setUp(self):
+        self.table = boto3.resource("dynamodb").create_table(
+            TableName="report",
+            KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+            AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "S"}],
+            BillingMode="PAY_PER_REQUEST",
+        )
+        self.addCleanup(self.table.delete)
+        self.table.put_item(Item={"id": "7", "body": ">", "version": 0})
 
-    @each("redis")
-    def test_the_work_goes_on_if_redis_hangs_or_is_down(self, answer):
-        def restart():
-            global redis_server
-            redis_server.kill()
-            redis_server.wait()
-            redis_server = servers.start_redis()
+    def stored(self):
+        return self.table.get_item(Key={"id": "7"})["Item"]["body"]
 
-        self.cleanup.callback(restart)
-        a = self.start(answer)
-        for fault in [signal.SIGSTOP, signal.SIGKILL]:
-            redis_server.send_signal(fault)
-            self.assertEqual(a.finish("A"), "done")
-            a = self.start(answer)
-        self.assertEqual(a.finish("A"), "done")
-        if "version" in answer:
-            self.assertEqual(stored(answer), ">AAA")
 
-    @each("idempotent")
-    def test_two_clients_send_the_same_idempotency_key(self, answer):
-        for _ in "AB":
-            self.start(answer, says="invoice-4711")
+class S3(AwsWriter, unittest.TestCase):
+    recipe, conflict = "s3.py", "PreconditionFailed"
+
+    def setUp(self):
+        self.report = boto3.resource("s3").create_bucket(Bucket="reports").put_object(Key="7", Body=">")
+
+    def write(self, change):
+        return super().write(lambda body: change(body.decode()).encode())
+
+    def stored(self):
+        return self.report.get()["Body"].read().decode()
+
+
+class IdempotentReceiver(unittest.TestCase):
+    recipe = "idempotency-key.sql"
+    payment = {"key": "invoice-4711", "invoice": 4711, "amount": 900}
+
+    def setUp(self):
+        reset_database(self.recipe)
+        [self.pay] = statements(self.recipe)
+
+    def test_each_key_pays_once(self):
+        for invoice in [1, 2, 1]:
+            query(self.pay, {"key": f"invoice-{invoice}", "invoice": invoice, "amount": 900})
+        self.assertEqual(query("SELECT invoice FROM payment ORDER BY 1"), [(1,), (2,)])
+
+    def test_two_requests_at_once_pay_once(self):
+        with ThreadPoolExecutor() as pool, connect() as connection, connection.cursor() as first:
+            first.execute("BEGIN;" + self.pay, self.payment)
+            second = pool.submit(query, self.pay, self.payment)
+            wait_until_blocked()
+            first.execute("COMMIT")
+            second.result()
+        self.assertEqual(query("TABLE payment"), [(4711, 900)])
+
+    def test_a_failed_payment_does_not_use_up_its_key(self):
+        with self.assertRaises(psycopg2.IntegrityError):
+            query(self.pay, self.payment | {"amount": 0})
+        query(self.pay, self.payment)
+        self.assertEqual(query("TABLE payment"), [(4711, 900)])
+
+
+class IdempotentRequest(unittest.TestCase):
+    recipe = "idempotency-key.http"
+
+    def test_a_request_that_is_sent_twice_pays_once(self):
+        @Request.application
+        def receiver(request):
+            [pay] = statements(IdempotentReceiver.recipe)
+            query(pay, request.json | {"key": request.headers["Idempotency-Key"]})
+            return Response()
+
+        reset_database(IdempotentReceiver.recipe)
+        port = servers.start_http(receiver)
+        for _ in range(2):
+            with socket.create_connection((HOST, port), 60) as client, HTTPResponse(client) as response:
+                client.sendall(read(self.recipe).encode())
+                response.begin()
+                self.assertEqual(response.status, 200)
+            self.assertEqual(query("TABLE payment"), [(4711, 900)])
+
+
+class Folder(unittest.TestCase):
+    def test_every_recipe_has_a_test(self):
+        tested = [case.recipe for case in unittest.TestCase.__subclasses__() if hasattr(case, "recipe")]
+        self.assertCountEqual(os.listdir(RECIPES), tested)
+
+    def test_every_line_fits_into_64_columns(self):
+        lines = [line for recipe in os.listdir(RECIPES) for line in read(recipe).splitlines()]
+        self.assertEqual([line for line in lines if len(line) > 64], [])
 
 
 if __name__ == "__main__":

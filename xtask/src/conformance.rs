@@ -28,13 +28,9 @@ const PROTOC: [Package; 2] = [
 
 const FOR_SNIPPETS: &[Package] = &[
     ("postgresql", "/usr/lib/postgresql"),
-    ("golang-go", "go"),
-    ("golang-etcd-server-dev", "/usr/share/gocode/src/go.etcd.io/etcd/clientv3"),
-    ("golang-github-lib-pq-dev", "/usr/share/gocode/src/github.com/lib/pq"),
-    ("golang-github-aws-aws-sdk-go-v2-dev", "/usr/share/gocode/src/github.com/aws/aws-sdk-go-v2"),
-    ("default-jdk-headless", "javac"),
-    ("libcurator-recipes-java", "/usr/share/java/curator-recipes.jar"),
-    ("libpostgresql-jdbc-java", "/usr/share/java/postgresql.jar"),
+    ("etcd-server", "etcd"),
+    ("etcd-client", "etcdctl"),
+    ("jq", "jq"),
     ("python3-pip", "pip3"),
 ];
 
@@ -122,7 +118,7 @@ pub fn test(sh: &Shell) -> Result<()> {
 
 /// Runs the code that the page recommends, on real servers and on emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
-    packages::require(sh, &[&LOCK_SERVICES, FOR_SNIPPETS].concat())?;
+    packages::require(sh, FOR_SNIPPETS)?;
     let packages = tools::python_packages(sh, REQUIREMENTS)?;
     step("The code that the page recommends", || {
         Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)

@@ -14,11 +14,13 @@ use crate::step::step;
 use crate::{address, tools};
 
 /// The files in `dist/` that the page loads.
-const FILES: [&str; 6] = [
+const FILES: [&str; 8] = [
+    "check.css",
     "colours.css",
     "figure.css",
     "page.css",
     "start.js",
+    "worker.js",
     "lock-simulator.js",
     "lock-simulator_bg.wasm",
 ];

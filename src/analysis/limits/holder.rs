@@ -15,7 +15,7 @@ use crate::sim::{
 
 /// How many starts are tried in a run. Only a holder that renews very often has more steps, and
 /// those repeat.
-const MOST_STRIKES: u32 = 400;
+const MOST_STRIKES: u64 = 400;
 
 /// What the holder has to survive.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -86,6 +86,9 @@ impl Holder {
         let others = (run.job != JobOfA::Same).then_some(Params { job: JobOfA::Same, ..run });
         let jobs = [run].into_iter().chain(others);
         let turns = jobs.flat_map(|run| hold_as_work(run).into_iter().chain([run]));
+        let may_wait = has_queue && disruption.is_outage();
+        let turns =
+            turns.flat_map(|run| [run].into_iter().chain(wait_as_work(run).filter(|_| may_wait)));
         let places = turns.flat_map(|run| places_in_queue(run, has_queue));
         let mut runs: Vec<Params> = places.flat_map(|run| worst_offsets(run, disruption)).collect();
         runs.dedup();
@@ -115,29 +118,24 @@ impl Holder {
         }
     }
 
+    /// The same, but all begin so much later against the ticks of the service.
+    pub(super) fn later(mut self, by: Duration) -> Holder {
+        self.runs.iter_mut().for_each(|run| run.starts = run.starts.later(by));
+        self
+    }
+
     /// Whether a fault of this length never costs the lock.
     pub fn survives(&self, length: Duration) -> bool {
-        self.runs
-            .iter()
-            .all(|&run| self.each_step(run, |world, at| self.keeps_lock(world, at, length)))
+        self.shared_lock().is_none()
+            && self.each_strike(|world, at, _| self.keeps_lock(world, at, length))
     }
 
     /// The longest such fault and its worst start.
     pub fn longest(&self) -> (Result<Duration, NoLimit>, Strike) {
         let mut longest = self.beyond_all_timers();
         let mut worst = Strike { run: self.runs[0], start: Start::At(Time::ZERO) };
-        if worst.run.profile().is_pooled() {
-            return (
-                Err(NoLimit::Impossible),
-                Strike { run: with_shared_connection(worst.run), ..worst },
-            );
-        }
-        if is_freed_by_predecessor(worst.run) {
-            let starts = Starts::default().with(B, Duration::ZERO).with(A, MICROSECOND);
-            return (
-                Err(NoLimit::Impossible),
-                Strike { run: Params { starts, ..worst.run }, ..worst },
-            );
+        if let Some(run) = self.shared_lock() {
+            return (Err(NoLimit::Impossible), Strike { run, ..worst });
         }
         for &run in &self.runs {
             let is_healthy = self.each_step(run, |world, at| {
@@ -157,6 +155,19 @@ impl Holder {
         )
     }
 
+    /// A run in which another client takes or frees the holder's lock, whatever its lease.
+    fn shared_lock(&self) -> Option<Params> {
+        let run = self.runs[0];
+        let starts = Starts::default().with(B, Duration::ZERO).with(A, MICROSECOND);
+        let pooled = run.profile().is_pooled().then(|| with_shared_connection(run));
+        pooled.or(is_freed_by_predecessor(run).then_some(Params { starts, ..run }))
+    }
+
+    /// Visits each of its runs before each of the holder's steps, until a visit returns false.
+    pub(super) fn each_strike(&self, mut visit: impl FnMut(&World, Time, Params) -> bool) -> bool {
+        self.runs.iter().all(|&run| self.each_step(run, |world, at| visit(world, at, run)))
+    }
+
     /// The longest such fault, with the run that shows it.
     pub fn limit(&self) -> (Limit, Strike) {
         let (length, worst) = self.longest();
@@ -174,7 +185,7 @@ impl Holder {
 
     /// A holder that survives a fault of this length survives any. The last minute covers the ticks
     /// of a service.
-    fn beyond_all_timers(&self) -> Duration {
+    pub(super) fn beyond_all_timers(&self) -> Duration {
         let run = self.runs[0];
         let silence = match run.profile().protocol {
             Protocol::Sessions(rules) => rules.given_up.more,
@@ -198,8 +209,7 @@ impl Holder {
         // The more renewals a lease has, the longer each try takes, and the more of them are alike.
         let renewals = run.profile().finite_lease().as_micros()
             / run.interval_for(run.profile().finite_lease()).as_micros().max(1);
-        let most_visits =
-            (MOST_STRIKES * 10 / u32::try_from(renewals.max(10)).unwrap_or(u32::MAX)).max(12);
+        let most_visits = (MOST_STRIKES * 100 / renewals.max(10).saturating_pow(2)).max(12);
         let mut visits = 0;
         while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
             let is_step = at > world.now()
@@ -216,7 +226,11 @@ impl Holder {
             if is_step && ![at].into_iter().chain(sooner).all(|at| visit(&world, at)) {
                 return false;
             }
-            visits += u32::from(is_step);
+            visits += u64::from(is_step);
+            // A leader has no end of its work to get to.
+            if visits == most_visits && run.workload.keeps_lock() && monitor.renewals > 1 {
+                break;
+            }
             world.step(&mut monitor);
         }
         // A leader never releases, and very long work may outlast the run.
@@ -250,6 +264,16 @@ fn hold_as_work(run: Params) -> Option<Params> {
         .then(|| Params { work: longer(run.work), pause, hold: Duration::ZERO, ..run })
 }
 
+/// The run with longer work in the place of a wait. A waiter renews its session too, so it can get the lock
+/// just before a renewal is due. An outage then finds that much of its lease used up.
+fn wait_as_work(run: Params) -> Option<Params> {
+    let work = (run.work + run.setup().renewal_interval()).min(*ranges::WORK.end());
+    (run.renewal() == Renewal::On
+        && !run.workload.repeats()
+        && run.work < run.profile().granted_lease)
+        .then_some(Params { work, ..run })
+}
+
 /// The run with A first, and with A behind one or more of the others.
 fn places_in_queue(run: Params, has_queue: bool) -> impl Iterator<Item = Params> {
     // A wait uses up a part of the session's lease, but no more than long work does. It also moves a
@@ -281,6 +305,13 @@ fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
     let first = run.starts.of(A) + run.profile().finite_lease();
     // In an outage it is the client's library that looks, and it counts from the answer.
     let way = run.latency * if disruption.is_outage() { 2 } else { 1 };
+    let last = (run.has_renewals() && !run.profile().cycle.is_zero()).then(|| last_lease_end(run));
+    [first, last.flatten().unwrap_or(first)]
+        .map(|end| aligned(run, end.since(Time::ZERO) + way + MICROSECOND))
+}
+
+/// When the lease of A's last renewal ends.
+fn last_lease_end(run: Params) -> Option<Time> {
     // A holder that begins again has lost its lock, and a leader may do that for hours.
     let (mut world, mut events) = (World::new(without_waiter(run).setup()), Vec::new());
     let begins_again = |it: &Event| it.client() == Some(A) && it.kind == EventKind::StartedOver;
@@ -288,12 +319,10 @@ fn worst_offsets(run: Params, disruption: Disruption) -> [Params; 2] {
     while world.step(&mut events) && !events[seen..].iter().any(begins_again) {
         seen = events.len();
     }
-    let last = events.iter().rev().find_map(|event| match event.kind {
+    events.iter().rev().find_map(|event| match event.kind {
         EventKind::Extended { until } if event.client() == Some(A) => Some(until),
         _ => None,
-    });
-    [first, last.unwrap_or(first)]
-        .map(|end| aligned(run, end.since(Time::ZERO) + way + MICROSECOND))
+    })
 }
 
 /// A client that comes after the holder does not change when its lease ends, but polls all the time.
@@ -303,7 +332,7 @@ fn without_waiter(run: Params) -> Params {
 }
 
 /// The most whole milliseconds below `too_long` that pass.
-fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
+pub(super) fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
     let passes = |millis| passes(Duration::from_millis(millis));
     Duration::from_millis(last_passing(0, too_long.as_millis(), passes))
 }

@@ -1,7 +1,9 @@
 //! Whether one fault can lose data. For a scheduled job, the loss is an e-mail that is sent twice.
 
 use super::holder::Strike;
-use super::{A, B, MICROSECOND, aligned, first, with_fault, with_shared_connection};
+use super::{
+    A, B, MICROSECOND, aligned, first, has_too_many_renewals, with_fault, with_shared_connection,
+};
 use crate::link::{Params, Starts, ranges};
 use crate::sim::{
     Anchor, Duration, EventKind, Extent, Fault, FaultKind, Guarantee, Outcome, Route, ServerId,
@@ -10,13 +12,11 @@ use crate::sim::{
 
 /// Whether one fault can lose data.
 #[derive(Clone, Copy, PartialEq, Debug)]
+// There is only one for each lock.
+#[expect(clippy::large_enum_variant)]
 pub enum Loss {
-    /// This run loses data without any fault.
-    WithoutFault(Params),
-    /// This run loses data, with a freeze that is no longer than the reader's.
-    ByOwnFreeze(Params),
-    /// This run loses data, with a longer freeze or another fault.
-    ByFault(Params),
+    /// This run loses data, with one fault at the most.
+    Found(Params),
     /// The storage's check rules it out.
     RuledOut,
     /// The usual ways do not lose data here, but no check rules it out.
@@ -24,41 +24,43 @@ pub enum Loss {
 }
 
 impl Loss {
-    /// Whether it takes no more than what the reader expects to happen.
-    pub fn is_expected(&self) -> bool {
-        matches!(self, Loss::WithoutFault(_) | Loss::ByOwnFreeze(_))
+    /// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
+    pub(in crate::analysis) fn of(lock: Params, starts: Starts) -> Loss {
+        if lock.setup().guarantee() == Guarantee::Always {
+            return Loss::RuledOut;
+        }
+        let found = (!has_too_many_renewals(&lock)).then(|| find(lock, starts));
+        found.flatten().map_or(Loss::NotFound, Loss::Found)
     }
 
     /// The run that loses data.
     pub fn witness(&self) -> Option<Params> {
         match *self {
-            Loss::WithoutFault(run) | Loss::ByOwnFreeze(run) | Loss::ByFault(run) => Some(run),
+            Loss::Found(run) => Some(run),
             Loss::RuledOut | Loss::NotFound => None,
         }
     }
 }
 
-/// Whether a run has the loss.
-pub fn is_in(outcome: &Outcome) -> bool {
+fn loses(run: &Params) -> bool {
+    let outcome = Outcome::of(run.setup());
     outcome.lost_updates + outcome.duplicates > 0
 }
 
-/// Tries the known ways to lose data. The search tries all, but takes seconds for long work.
-pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Loss {
-    if lock.setup().guarantee() == Guarantee::Always {
-        return Loss::RuledOut;
-    }
-    let loses = |run: &Params| is_in(&Outcome::of(run.setup()));
+fn find(lock: Params, starts: Starts) -> Option<Params> {
     // The timers of a scheduled job are a part of its setup.
     let is_scheduled = lock.workload.is_scheduled();
-    if is_scheduled && loses(&Params { starts, ..lock }) {
-        return Loss::WithoutFault(Params { starts, ..lock });
+    let without_fault = [
+        is_scheduled.then_some(Params { starts, ..lock }),
+        lock.profile().is_pooled().then(|| with_shared_connection(lock)),
+        Some(lock),
+    ];
+    if let Some(run) = without_fault.into_iter().flatten().find(loses) {
+        return Some(run);
     }
-    if lock.profile().is_pooled() && loses(&with_shared_connection(lock)) {
-        return Loss::WithoutFault(with_shared_connection(lock));
-    }
-    if loses(&lock) {
-        return Loss::WithoutFault(lock);
+    if is_scheduled {
+        // A timer that fires after the release finds the lock free, however long the lease is.
+        return with_prompt_waiter(lock).filter(loses);
     }
     let after = |anchor| Start::After { client: A, anchor, offset: Duration::ZERO };
     // No check of the client's own can stop it there.
@@ -68,20 +70,6 @@ pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Lo
         start: after(Anchor::Write),
     };
     let gap = until_next_read(at_write).min(*ranges::PAUSE.end());
-    let own = [worst.frozen_for(freeze), at_write.frozen_for(freeze.min(gap))];
-    if is_scheduled {
-        // A timer that fires after the release finds the lock free, however long the lease is.
-        let frozen = Strike { run: Params { starts, ..lock }, ..at_write };
-        let late = |length| with_fault(frozen.run, Fault::pause(B, length));
-        let own = [frozen.frozen_for(freeze), late(freeze)].into_iter().find(loses);
-        let longer = || with_prompt_waiter(lock).filter(loses).map(Loss::ByFault);
-        return own.map(Loss::ByOwnFreeze).or_else(longer).unwrap_or(Loss::NotFound);
-    }
-    if let Some(run) =
-        own.into_iter().chain(own.into_iter().filter_map(with_prompt_waiter)).find(loses)
-    {
-        return Loss::ByOwnFreeze(run);
-    }
     let freezes = [gap, gap + Duration::from_secs(1)].map(|length| at_write.frozen_for(length));
     let restart = Fault::new(
         FaultKind::Restart,
@@ -99,12 +87,7 @@ pub fn find(lock: Params, starts: Starts, worst: Strike, freeze: Duration) -> Lo
     let by = Extent::For((lock.work + Duration::from_secs(1)).min(*ranges::FAULT.end()));
     let late = Fault::new(FaultKind::Delay, Target::Message(A, Route::ToStorage), by)
         .starting(after(Anchor::Write));
-    freezes
-        .into_iter()
-        .chain(outages)
-        .chain([with_fault(lock, late)])
-        .find(loses)
-        .map_or(Loss::NotFound, Loss::ByFault)
+    freezes.into_iter().chain(outages).chain([with_fault(lock, late)]).find(loses)
 }
 
 /// The same run, but B asks at the very moment at which the first lock ends.

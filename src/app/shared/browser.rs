@@ -243,3 +243,10 @@ pub fn wants_no_motion() -> bool {
     let media = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     media.is_some_and(|media| media.matches())
 }
+
+/// Shows the page's notice that its program did not start.
+pub fn show_failure() {
+    if let Some(root) = document().document_element() {
+        let _ = root.set_attribute("data-failed", "");
+    }
+}

@@ -271,11 +271,6 @@ impl FieldError {
         input.set_value(&now());
     }
 
-    /// Explains an entry that changed nothing.
-    pub fn show(self, message: String) {
-        self.0.set(Some(message));
-    }
-
     /// The message, to stand right after the field.
     pub fn view(self) -> impl IntoView {
         move || {

@@ -47,7 +47,7 @@ pub fn Summary(page: Page) -> impl IntoView {
             <p class="row">
                 <a class="act" href="exercises.html">"Try the exercises" <small>"break a lock, then mend it"</small></a>
                 <a href="#why" on:click=leave>"Read why it happens"</a>
-                <a href="#own" on:click=leave>"Check your own lock"</a>
+                <a href="check.html">"Check your own lock"</a>
                 <a href="?">"Begin again"</a>
             </p>
         </section>

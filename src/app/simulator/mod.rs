@@ -1,10 +1,8 @@
 //! The main page: the simulator, and the sections below it.
 
 pub mod answers;
-pub mod choose;
 pub mod lesson;
 pub mod live;
-pub mod own_lock;
 pub mod present;
 pub mod sections;
 pub mod service_table;

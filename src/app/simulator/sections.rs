@@ -6,15 +6,15 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
 use super::live::Live;
-use super::own_lock::OwnLock;
-use crate::app::lazy::{Chunk, load, show};
+
+use crate::app::lazy::{Chunk, load};
 use crate::app::shared::browser;
 use crate::app::shared::page::{Change, Page};
+use crate::link::check::CheckQuery;
 use crate::link::{Inquiry, Params, Query, ThemeChoice, View};
 
 /// The places that parts of the program take over, by their ids.
-const PLACES: [(&str, Chunk); 3] =
-    [("answers", Chunk::Answers), ("choose", Chunk::Choose), ("table", Chunk::ServiceTable)];
+const PLACES: [(&str, Chunk); 2] = [("answers", Chunk::Answers), ("table", Chunk::ServiceTable)];
 
 /// The small figures beside the article that show runs of their own by now.
 type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
@@ -25,9 +25,7 @@ pub fn follow(page: Page) {
         for (id, chunk) in PLACES {
             take_over(page, id, chunk);
         }
-        if let Some(place) = document().get_element_by_id("own-lock") {
-            show(place.unchecked_into(), move || view! { <OwnLock page /> });
-        }
+        follow_old_address(page);
         follow_theme(page);
         let figures: Figures = StoredValue::new_local(Vec::new());
         let pressed = window_event_listener(leptos::ev::click, move |event| {
@@ -35,6 +33,20 @@ pub fn follow(page: Page) {
         });
         on_cleanup(move || pressed.remove());
     });
+}
+
+/// The address of the check for the lock of a run.
+pub fn check_link(run: &Params) -> String {
+    ["check.html?", &CheckQuery::of_run(run).print()].concat()
+}
+
+/// Earlier releases had the reader's own lock on this page.
+fn follow_old_address(page: Page) {
+    let (query, location) = (page.query.get_untracked(), window().location());
+    let has_anchor = location.hash().is_ok_and(|it| ["#own", "#which"].contains(&it.as_str()));
+    if has_anchor || query.view.ask.is_some_and(|it| it.inquiry == Inquiry::Lease) {
+        let _ = location.replace(&check_link(&query.params));
+    }
 }
 
 /// Lets readers choose the colours of the page.
@@ -70,7 +82,7 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
         let query = page.query.get();
         let is_other = query.params != Params::default();
         // Without their chunk, the links of the answers would replace the run above.
-        // The chooser has no static HTML.
+
         (is_other || chunk != Chunk::ServiceTable) && near.get()
             || chunk == Chunk::Answers && query.view.ask.is_some()
     });
@@ -96,9 +108,9 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
         });
     }
     // The static answers are about the usual run. The chunk replaces this element.
-    if let Ok(Some(limits)) = place.query_selector(".limits") {
+    if let Ok(Some(question)) = place.query_selector(".ask") {
         Effect::new(move || {
-            let _ = limits.toggle_attribute_with_force(
+            let _ = question.toggle_attribute_with_force(
                 "data-stale",
                 page.query.get().params != Params::default(),
             );
@@ -111,11 +123,7 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
     });
     // A link can ask something.
     if chunk == Chunk::Answers && page.query.get_untracked().view.ask.is_some() {
-        // The limits make sense only below the settings that they are about.
-        let asks_limits =
-            page.query.get_untracked().view.ask.is_some_and(|it| it.inquiry == Inquiry::Lease);
-        let section = place.parent_element().filter(|_| asks_limits);
-        section.unwrap_or(place.into()).scroll_into_view();
+        place.scroll_into_view();
     }
 }
 
@@ -137,15 +145,8 @@ fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
     let view = page.query.get_untracked().view;
     let to =
         Query { view: View { theme: view.theme, present: view.present, ..query.view }, ..query };
-    let asks = to.view.ask.is_some();
     page.turn(Change::Step, to);
-    match document().get_element_by_id("own").filter(|_| asks) {
-        Some(questions) => {
-            browser::focus("#own-title");
-            questions.scroll_into_view();
-        }
-        None => browser::go_to_run(),
-    }
+    browser::go_to_run();
 }
 
 /// Shows a run in a small figure, which plays its end.

@@ -4,8 +4,8 @@
 //! `NewLeaderElector`.
 
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, Unit, Usage,
-    When,
+    Field, Language, Library, LibraryId, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
+    Topic, Unit, Usage, When,
 };
 use crate::sim::{ClientRules, ServiceKind, Vigilance};
 
@@ -51,8 +51,8 @@ pub static LIBRARY: Library = Library {
     ],
     adjusts: false,
     messages: &[
-        Message { text: "Failed to renew lease", symptom: "leader-election-lost" },
-        Message { text: "Error retrieving lease lock", symptom: "leader-election-lost" },
+        Message { text: "Failed to renew lease", symptom: SymptomId::LeaderElectionLost },
+        Message { text: "Error retrieving lease lock", symptom: SymptomId::LeaderElectionLost },
     ],
     remedies: &[
         Remedy {
@@ -64,6 +64,23 @@ pub static LIBRARY: Library = Library {
             name: "Set ReleaseOnCancel",
             problem: "lease=8&interval=1&deadline=5&scenario=custom&faults=stop:A:1.5",
             change: "shutdown=release",
+        },
+    ],
+    notes: &[
+        Note {
+            topic: Topic::Change("storage"),
+            text: "An Update of a Kubernetes object does that already, by its resourceVersion. If you \
+                write nothing else, say that your storage checks a version.",
+        },
+        Note {
+            topic: Topic::Change("lease"),
+            text: "In controller-runtime, these are options of the manager, with the same \
+                names. Give all replicas the same values.",
+        },
+        Note {
+            topic: Topic::Outage,
+            text: "A request that hangs uses up half of RenewDeadline. So the deadline has \
+                to be twice the outage. With ReleaseOnCancel, the lease needs half a deadline more.",
         },
     ],
     program: Some(Program {

@@ -5,7 +5,10 @@
 //! `handleStateChange`). The state LOST comes a whole session after SUSPENDED
 //! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
 
-use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage};
+use super::{
+    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
+    Usage,
+};
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
@@ -38,8 +41,11 @@ pub static LIBRARY: Library = Library {
     rules: &[],
     adjusts: false,
     messages: &[
-        Message { text: "Session timeout has elapsed while SUSPENDED", symptom: "renewal-failed" },
-        Message { text: "Session expired event received", symptom: "session-expired" },
+        Message {
+            text: "Session timeout has elapsed while SUSPENDED",
+            symptom: SymptomId::RenewalFailed,
+        },
+        Message { text: "Session expired event received", symptom: SymptomId::SessionExpired },
     ],
     remedies: &[
         Remedy {
@@ -53,6 +59,11 @@ pub static LIBRARY: Library = Library {
             change: "maxsession=16",
         },
     ],
+    notes: &[Note {
+        topic: Topic::Change("maxsession"),
+        text: "Set maxSessionTimeout in zoo.cfg on every server, and restart them. \
+                Otherwise they cut the session short.",
+    }],
     program: Some(Program {
         language: Language::Java,
         file: "Main.java",

@@ -4,7 +4,9 @@
 //! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not look for its own key after
 //! its wait (`concurrency/election.go`), so the program does that.
 
-use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage, When};
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+};
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "A session renews its lease after each third, up to 0.5 s late. \
@@ -35,13 +37,14 @@ pub static LIBRARY: Library = Library {
     adjusts: false,
     messages: &[Message {
         text: "etcdserver: requested lease not found",
-        symptom: "session-expired",
+        symptom: SymptomId::SessionExpired,
     }],
     remedies: &[Remedy {
         name: "Raise the TTL",
         problem: "lease=5&work=3&scenario=custom&faults=pause:A:1:7",
         change: "lease=15",
     }],
+    notes: &[],
     program: Some(Program {
         language: Language::Go,
         file: "main.go",

@@ -3,7 +3,7 @@
 //! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
 //! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use super::{Field, Library, LibraryId, Remedy, Unit};
+use super::{Field, Library, LibraryId, Note, Remedy, Topic, Unit};
 use crate::sim::{ClientRules, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
@@ -18,7 +18,7 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
     defaults: "workload=cron&lease=24h&release=naive",
-    client: ClientRules::TEXTBOOK,
+    client: ClientRules { leaves_key: true, ..ClientRules::TEXTBOOK },
     vigilance: Vigilance::None,
     fields: &[
         Field::new("withoutOverlapping", "lease", Unit::Minutes),
@@ -33,6 +33,21 @@ pub static LIBRARY: Library = Library {
             name: "Shorten withoutOverlapping",
             problem: "scenario=crash&every=10m",
             change: "lease=5m",
+        },
+    ],
+    notes: &[
+        Note {
+            topic: Topic::Skew,
+            text: "onOneServer() forgets a due minute after an hour. The model leaves that out.",
+        },
+        Note { topic: Topic::Change("once"), text: "All servers need the same cache." },
+        Note {
+            topic: Topic::Change("lease"),
+            text: "The argument of withoutOverlapping() is in minutes.",
+        },
+        Note {
+            topic: Topic::Unlock,
+            text: "Run php artisan schedule:clear-cache. It frees the locks of all tasks.",
         },
     ],
     program: None,

@@ -4,8 +4,8 @@
 //! first try (`src/index.ts`), so the program makes each try a call of its own.
 
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, Unit, Usage,
-    When,
+    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
+    Usage, When,
 };
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
@@ -54,9 +54,12 @@ pub static LIBRARY: Library = Library {
     messages: &[
         Message {
             text: "The operation was unable to achieve a quorum during its retry window",
-            symptom: "waiter-gives-up",
+            symptom: SymptomId::WaiterGivesUp,
         },
-        Message { text: "Cannot extend an already-expired lock", symptom: "renewal-failed" },
+        Message {
+            text: "Cannot extend an already-expired lock",
+            symptom: SymptomId::RenewalFailed,
+        },
     ],
     remedies: &[
         Remedy {
@@ -70,6 +73,7 @@ pub static LIBRARY: Library = Library {
             change: "tries=31",
         },
     ],
+    notes: &[],
     program: Some(Program {
         language: Language::JavaScript,
         file: "main.mjs",

@@ -8,8 +8,8 @@
 //! `_validate_and_adjust_timeouts`.
 
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, Unit, Usage,
-    When,
+    Field, Language, Library, LibraryId, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
+    Topic, Unit, Usage, When,
 };
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
@@ -73,18 +73,53 @@ pub static LIBRARY: Library = Library {
     ],
     adjusts: true,
     messages: &[
-        Message { text: "Violated the rule", symptom: "primary-demoted" },
+        Message { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
         Message {
             text: "demoting self because DCS is not accessible and I was a leader",
-            symptom: "primary-demoted",
+            symptom: SymptomId::PrimaryDemoted,
         },
-        Message { text: "Error communicating with DCS", symptom: "primary-demoted" },
+        Message { text: "Error communicating with DCS", symptom: SymptomId::PrimaryDemoted },
     ],
     remedies: &[Remedy {
         name: "Raise retry_timeout and ttl",
         problem: "lease=20&interval=2&deadline=4&scenario=custom&faults=refuse:service:1:8",
         change: "lease=30&deadline=14",
     }],
+    notes: &[
+        Note {
+            topic: Topic::Change("storage"),
+            text: "That is for data outside of this PostgreSQL. If there is none, choose “only work” \
+                for what it guards: only Patroni’s watchdog protects the database itself.",
+        },
+        Note {
+            topic: Topic::Change("lease"),
+            text: "In a running cluster, set them with patronictl edit-config. The file \
+                counts only when the cluster is created.",
+        },
+        Note {
+            topic: Topic::OutageRemedy,
+            text: "Turn on failsafe_mode. The primary then stays through an outage of any length, as \
+                long as it reaches every member. If that is enough \
+                for you, keep your settings. The next change also covers a member that is down.",
+        },
+        Note { topic: Topic::Outage, text: "The model leaves out failsafe_mode." },
+        Note { topic: Topic::WaitField, text: "your limit, less the time to promote and reroute" },
+        Note {
+            topic: Topic::Wait,
+            text: "This ends when a replica has the leader key. Its promotion and the rerouting of \
+                clients come on top. Take their time off the wait that you enter.",
+        },
+        Note {
+            topic: Topic::Risk,
+            text: "If only PostgreSQL crashes, Patroni first tries to restart it, for \
+                primary_start_timeout. That is 300 s by default. Lower it to fit your wait.",
+        },
+        Note {
+            topic: Topic::Risk,
+            text: "If only Patroni dies or freezes, its PostgreSQL takes writes beside the \
+                new primary, until somebody stops it. Set watchdog.mode to required.",
+        },
+    ],
     program: Some(Program {
         language: Language::Python,
         file: "patroni.yml",

@@ -3,7 +3,9 @@
 //! It asks again after exactly `sleep` (`lock.py`, `acquire`). The program renews from a thread of its
 //! own.
 
-use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage, When};
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+};
 use crate::sim::{ClientRules, Duration, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "Without a timeout, the lock never expires. Only your own calls of \
@@ -39,8 +41,11 @@ pub static LIBRARY: Library = Library {
     rules: &[],
     adjusts: false,
     messages: &[
-        Message { text: "Cannot release a lock that's no longer owned", symptom: "lock-not-owned" },
-        Message { text: "LockNotOwnedError", symptom: "lock-not-owned" },
+        Message {
+            text: "Cannot release a lock that's no longer owned",
+            symptom: SymptomId::LockNotOwned,
+        },
+        Message { text: "LockNotOwnedError", symptom: SymptomId::LockNotOwned },
     ],
     remedies: &[
         Remedy {
@@ -59,6 +64,7 @@ pub static LIBRARY: Library = Library {
             change: "renew=on",
         },
     ],
+    notes: &[],
     program: Some(Program {
         language: Language::Python,
         file: "main.py",

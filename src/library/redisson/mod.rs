@@ -4,7 +4,10 @@
 //! 2 s apart (`BaseConfig`). Then the watchdog waits for another third. The model counts only on that.
 //! After a freeze, a renewal can time out and be repeated up to a second later, as a real run shows.
 
-use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage, When};
+use super::{
+    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
+    Usage, When,
+};
 use crate::sim::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "Without a lease time, a watchdog renews the lock after each third, \
@@ -33,17 +36,18 @@ pub static LIBRARY: Library = Library {
             "renew",
             Unit::Choice(&[("off", "with a lease time"), ("on", "without a lease time")]),
         )
-        .only(When::NotLeading),
+        .only(When::NotLeading)
+        .marked(&["lock.lock("]),
         Field::new("lockWatchdogTimeout", "lease", Unit::Millis).only(When::Renewing),
         Field::new("leaseTime", "lease", Unit::Millis).only(When::NotRenewing),
     ],
     rules: &[],
     adjusts: false,
     messages: &[
-        Message { text: "None of slaves were synced", symptom: "two-holders" },
+        Message { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
         Message {
             text: "attempt to unlock lock, not locked by current thread",
-            symptom: "lock-not-owned",
+            symptom: SymptomId::LockNotOwned,
         },
     ],
     remedies: &[
@@ -56,6 +60,17 @@ pub static LIBRARY: Library = Library {
             name: "Raise lockWatchdogTimeout",
             problem: "lease=3&work=3&scenario=custom&faults=pause:A:0.5:4",
             change: "lease=9",
+        },
+    ],
+    notes: &[
+        Note {
+            topic: Topic::Change("renew"),
+            text: "Any lease time would turn that watchdog off.",
+        },
+        Note {
+            topic: Topic::Outage,
+            text: "Redisson repeats a failed renewal a few times, so it often survives \
+                more. The model does not count on that.",
         },
     ],
     program: Some(Program {

@@ -4,7 +4,9 @@
 //! of its own, and repeats a failure after 0.5 s. After many failures, go-redis dials only once a
 //! second (`internal/pool`, `tryDial`).
 
-use super::{Field, Language, Library, LibraryId, Message, Program, Remedy, Unit, Usage, When};
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+};
 use crate::sim::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "A waiter returns an error after its tries, by default after about 5 \
@@ -44,8 +46,11 @@ pub static LIBRARY: Library = Library {
     rules: &[],
     adjusts: false,
     messages: &[
-        Message { text: "failed to unlock, lock was already expired", symptom: "lock-not-owned" },
-        Message { text: "lock already taken, locked nodes", symptom: "waiter-gives-up" },
+        Message {
+            text: "failed to unlock, lock was already expired",
+            symptom: SymptomId::LockNotOwned,
+        },
+        Message { text: "lock already taken, locked nodes", symptom: SymptomId::WaiterGivesUp },
     ],
     remedies: &[
         Remedy {
@@ -64,6 +69,7 @@ pub static LIBRARY: Library = Library {
             change: "tries=100",
         },
     ],
+    notes: &[],
     program: Some(Program {
         language: Language::Go,
         file: "main.go",

@@ -4,8 +4,8 @@
 //! renews (`KeepAliveLockProvider`). Its rules are those of that class and of `LockConfiguration`.
 
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, Unit, Usage,
-    When,
+    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
+    Usage, When,
 };
 use crate::sim::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
 
@@ -31,7 +31,8 @@ pub static LIBRARY: Library = Library {
     fields: &[
         Field::new("lockAtMostFor", "lease", Unit::Iso),
         Field::new("lockAtLeastFor", "hold", Unit::Iso),
-        Field::new("usingDbTime", "dbtime", Unit::Choice(&[("off", "no"), ("on", "yes")])),
+        Field::new("usingDbTime", "dbtime", Unit::Choice(&[("off", "no"), ("on", "yes")]))
+            .marked(&["usingDbTime()"]),
         Field::new(
             "KeepAliveLockProvider",
             "renew",
@@ -56,7 +57,7 @@ pub static LIBRARY: Library = Library {
         },
     ],
     adjusts: false,
-    messages: &[Message { text: "Can't extend lock", symptom: "renewal-failed" }],
+    messages: &[Message { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
     remedies: &[
         Remedy {
             name: "Set lockAtLeastFor",
@@ -69,11 +70,17 @@ pub static LIBRARY: Library = Library {
             change: "dbtime=on",
         },
         Remedy {
+            name: "Raise lockAtMostFor",
+            problem: "lease=3&every=20&work=5&starts=0,4&dbtime=on&scenario=normal",
+            change: "lease=8",
+        },
+        Remedy {
             name: "Use KeepAliveLockProvider",
             problem: "lease=30&every=2m&work=36&starts=0,33&dbtime=on&scenario=normal",
             change: "renew=on",
         },
     ],
+    notes: &[],
     program: Some(Program {
         language: Language::Java,
         file: "Main.java",

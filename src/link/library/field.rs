@@ -126,17 +126,18 @@ impl Field {
             key.kind.parse(&word).or_else(length)
         };
         self.word(text).and_then(read).and_then(with).ok_or_else(|| {
-            let (name, now) = (self.name, self.print(params));
             let range = key.kind.ends().map(|(least, most)| {
                 let [least, most] = [least, most].map(|end| {
                     key.kind.parse(&end).and_then(with).map_or(end, |it| self.print(&it))
                 });
-                format!(" It can be {least} to {most}.")
+                match self.unit.symbol() {
+                    "" => format!(" It can be {least} to {most}."),
+                    unit => format!(
+                        " It can be {least} to {most} {unit}. You can add another unit, as in 10s."
+                    ),
+                }
             });
-            format!(
-                "{name}: “{text}” is not possible.{} It stays at {now}.",
-                range.unwrap_or_default()
-            )
+            format!("{}: “{text}” is not possible.{}", self.name, range.unwrap_or_default())
         })
     }
 }

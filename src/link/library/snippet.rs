@@ -43,6 +43,30 @@ impl Params {
     /// The code of its library. `None` unless the harness has run that code with this combination of
     /// settings, so that only numbers differ.
     pub fn snippet(&self) -> Option<Snippet> {
+        let (library, program, usage) = self.usage()?;
+        Some(Snippet { usage, code: regions(&library.fill(program, self), usage.name) })
+    }
+
+    /// The lines of its library's code that have some settings. `None` if no such code was run.
+    pub fn lines_with(&self, keys: &[&Key]) -> Option<Vec<String>> {
+        // No snippet has a lock without expiry, but the same code can take one.
+        let finite =
+            Params { lease: self.lease.finite().unwrap_or(self.profile().finite_lease()), ..*self };
+        let (library, program, usage) = finite.usage()?;
+        let fields = || keys.iter().filter_map(|key| library.field(key, self));
+        let has_field = |line: &str| {
+            let is_marked = |mark: &&str| line.contains(mark);
+            !line.starts_with(['/', '#'])
+                && fields()
+                    .any(|it| line.contains(&placeholder(it.key)) || it.marks.iter().any(is_marked))
+        };
+        let [template, code] =
+            [program.text, &library.fill(program, self)].map(|it| regions(it, usage.name));
+        let lines = template.lines().zip(code.lines()).filter(|(line, _)| has_field(line.trim()));
+        Some(lines.map(|(_, line)| line.trim().into()).collect())
+    }
+
+    fn usage(&self) -> Option<(&'static Library, &'static Program, &'static Usage)> {
         let library = self.library()?;
         let program = library.program.as_ref().filter(|_| self.latency + self.jitter <= SLOWEST)?;
         let usage = program.usages.iter().find(|usage| {
@@ -50,7 +74,7 @@ impl Params {
                 (library.id.with(usage.link), regions(program.text, usage.name));
             PROGRAM_KEYS.iter().all(|key| library.is_alike(key, &template, self, &tried))
         })?;
-        Some(Snippet { usage, code: regions(&library.fill(program, self), usage.name) })
+        Some((library, program, usage))
     }
 
     /// What the clients of this run do, though no setting of their library makes them do it.

@@ -36,6 +36,20 @@ impl Drawing<'_> {
     }
 
     pub fn draw_inbox(&mut self) {
+        self.draw_periods();
+        for is_duplicate in [false, true] {
+            let mails = self.run.saved.iter().filter(|it| it.is_duplicate == is_duplicate);
+            for saved in self.thinned(mails, 10.0, |it| (it.at, it.at)) {
+                self.draw_envelope(saved);
+            }
+        }
+        for refused in self.thinned(&self.run.refused, 100.0, |it| (it.at, it.at)) {
+            self.draw_shield(refused);
+        }
+    }
+
+    /// The empty lane of a receiver, with the periods of a job.
+    pub fn draw_periods(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         self.dots(self.left, self.edge(), lane.middle(), Ink::Line);
         for job in self.thinned(&run.jobs, 12.0, |job| (job.due, job.due)) {
@@ -56,15 +70,6 @@ impl Drawing<'_> {
             }
         }
         self.draw_misses();
-        for is_duplicate in [false, true] {
-            let mails = run.saved.iter().filter(|it| it.is_duplicate == is_duplicate);
-            for saved in self.thinned(mails, 10.0, |it| (it.at, it.at)) {
-                self.draw_envelope(saved);
-            }
-        }
-        for refused in self.thinned(&run.refused, 100.0, |it| (it.at, it.at)) {
-            self.draw_shield(refused);
-        }
     }
 
     /// An empty red frame for each row of periods without an e-mail.
@@ -131,7 +136,7 @@ impl Drawing<'_> {
         self.path(Layer::Text, &flap, Pen::new(Ink::Client(client, Shade::On), 1.6));
     }
 
-    fn name_harm(&mut self, words: Vec<String>, x: f64, since: Time) {
+    pub fn name_harm(&mut self, words: Vec<String>, x: f64, since: Time) {
         let note = self.below_storage(words, Near::Middle(x), since);
         let wish = Wish { lead: 23.0, far: 60.0, ..note.wish };
         self.label(Priority::Harm, Label { wish, ink: Ink::Bad, sign: Some(Sign::Lost), ..note });

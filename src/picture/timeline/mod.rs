@@ -7,6 +7,7 @@
 mod clients;
 mod comparison;
 mod drawing;
+mod effects;
 mod flag;
 mod gap;
 mod handles;
@@ -34,6 +35,7 @@ use super::shape::Shape;
 use super::story::Playhead;
 use crate::analysis::Run;
 use crate::analysis::run::{Interval, ServiceFault};
+use crate::link::check::Guards;
 use crate::sim::{Duration, Time};
 use placement::Label;
 use speech::Speech;
@@ -91,6 +93,8 @@ pub struct View<'a> {
     pub held: Option<(Handle, Duration)>,
     /// The moments at which data is lost if the fault ends there.
     pub losses: &'a [Interval],
+    /// What the last lane shows. `None`: the file or the e-mails that the run is told with.
+    pub guards: Option<Guards>,
 }
 
 impl View<'_> {
@@ -107,6 +111,7 @@ impl View<'_> {
             has_handles: false,
             held: None,
             losses: &[],
+            guards: None,
         }
     }
 }
@@ -147,8 +152,10 @@ pub fn draw(run: &Run, view: &View) -> Picture {
 fn draw_one(run: &Run, view: &View) -> Picture {
     let mut drawing = Drawing::new(run, view);
     drawing.draw_tears();
-    drawing.draw_writes();
-    drawing.draw_reads();
+    if view.guards.is_none() {
+        drawing.draw_writes();
+        drawing.draw_reads();
+    }
     drawing.draw_names();
     drawing.draw_lock();
     drawing.draw_idle();

@@ -6,7 +6,7 @@ use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;
 use crate::picture::shape::Look;
-use crate::text::{capital, check, receiver_name, service_name};
+use crate::text::{capital, check, labels, receiver_name, service_name};
 
 /// The size of names that stand above their lanes, and of what is said below the others.
 const SMALL: i32 = 13;
@@ -40,6 +40,10 @@ impl Drawing<'_> {
     }
 
     pub fn name_storage(&mut self) {
+        if let Some(guards) = self.view.guards {
+            let (name, meaning) = labels::lane_of(guards, self.run.setup().check.policy());
+            return self.name(self.lanes.storage, name, meaning, 19.0);
+        }
         let check = check(self.run.setup().check.policy());
         self.name(
             self.lanes.storage,

@@ -37,7 +37,12 @@ impl Drawing<'_> {
             if self.run.later.iter().any(is_past) {
                 continue;
             }
-            if let Some(speech) = self.speech(client) {
+            // These thoughts are about a file.
+            let fits = |it: &Speech| {
+                self.view.guards.is_none()
+                    || !matches!(it.thought, Thought::Saved | Thought::Refused)
+            };
+            if let Some(speech) = self.speech(client).filter(fits) {
                 let priority =
                     if losers.contains(&client.id) { Priority::Conflict } else { Priority::Detail };
                 self.ask(priority, Request::Speech(speech));

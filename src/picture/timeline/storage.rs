@@ -4,6 +4,7 @@ use super::drawing::rim;
 use super::placement::{Ground, Label, Shown, Sign};
 use super::{Drawing, Layer, Priority};
 use crate::analysis::run::{NEVER, Refused, Saved};
+use crate::link::check::Guards;
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point};
@@ -70,6 +71,9 @@ fn spread(room: f64) -> f64 {
 
 impl Drawing<'_> {
     pub fn draw_storage(&mut self) {
+        if let Some(guards) = self.view.guards {
+            return self.draw_effects(guards);
+        }
         match self.run.workload() {
             WorkloadKind::Update => self.draw_file(),
             WorkloadKind::Cron => self.draw_inbox(),
@@ -236,11 +240,11 @@ impl Drawing<'_> {
             let grown = 1.0 + 0.35 * (hit * std::f64::consts::PI).sin().max(0.0);
             self.draw_sign((x, lane.top + half + 7.0), half * grown);
         }
-        let note = self.below_storage(
-            labels::refusal(self.run.setup(), refusal),
-            Near::Middle(x),
-            refusal.at,
-        );
+        let words = match self.view.guards {
+            Some(Guards::Effect) => labels::same_key(),
+            Some(Guards::Data | Guards::Work) | None => labels::refusal(self.run.setup(), refusal),
+        };
+        let note = self.below_storage(words, Near::Middle(x), refusal.at);
         self.label(Priority::Harm, note);
     }
 

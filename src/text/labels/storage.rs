@@ -2,8 +2,9 @@
 
 use super::{Forms, forms};
 use crate::analysis::run::{Read, Refused, ScheduledJob};
+use crate::link::check::Guards;
 use crate::link::{Params, Scenario};
-use crate::sim::{ClientId, Duration, Period, Policy, Refusal, Setup};
+use crate::sim::{ClientId, Duration, Period, Policy, Refusal, Setup, WorkloadKind, Write};
 use crate::text::names::service_name;
 use crate::text::phrases::{about, lines, owners, times};
 
@@ -29,6 +30,37 @@ pub fn missed(row: &[ScheduledJob], is_for_ever: bool) -> Forms {
 /// An e-mail that has arrived so many times by now.
 pub fn duplicate(count: usize) -> Forms {
     vec![format!("sent {}", times(count)), times(count)]
+}
+
+/// What stands on a payment: the number of its invoice. A client pays the one after the last that it has read.
+pub fn invoice(write: &Write, workload: WorkloadKind) -> String {
+    let number = write.period.map_or_else(|| write.base.next().to_string(), |it| it.to_string());
+    // The numbers of a leader, and those of a job after many periods, would not fit.
+    if workload.keeps_lock() || number.len() > 2 { "$".into() } else { format!("#{number}") }
+}
+
+/// The name of the lane for what a lock guards, and what is checked there.
+pub fn lane_of(guards: Guards, policy: Policy) -> (&'static str, &'static str) {
+    match guards {
+        Guards::Effect if policy == Policy::Any => ("Payments", "without keys"),
+        Guards::Effect => ("Payments", "with keys"),
+        Guards::Data => ("Writes", ""),
+        Guards::Work => ("Work done", ""),
+    }
+}
+
+/// A second time for what a lock guards.
+pub fn repeated(guards: Guards) -> Forms {
+    match guards {
+        Guards::Effect => forms(["paid twice", "twice"]),
+        Guards::Data => forms(["written twice", "twice"]),
+        Guards::Work => forms(["done twice", "twice"]),
+    }
+}
+
+/// A request that is dropped for its idempotency key.
+pub fn same_key() -> Forms {
+    forms(["dropped: the same key", "dropped"])
 }
 
 /// A write that takes so much longer than usual.
@@ -118,7 +150,7 @@ pub fn refusal(setup: &Setup, refusal: &Refused) -> Forms {
             "Refused: wrong lock value".into(),
         ],
         Refusal::Transaction => vec![format!("Refused: {client}’s lock is gone")],
-        Refusal::Duplicate => return vec!["dropped: the same key".into(), "dropped".into()],
+        Refusal::Duplicate => return same_key(),
         Refusal::Sequencer => vec![format!("Refused: {service} says that it is not valid")],
     };
     words.extend([format!("{client}’s write is refused"), "refused".into()]);

@@ -22,5 +22,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     in_doubt: Some(|client| {
         format!("{client}’s session is in jeopardy: by {client}’s own clock its lease is over.")
     }),
+    unlock: None,
     limits: None,
 };

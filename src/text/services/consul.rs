@@ -19,5 +19,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     }),
     promotion: None,
     in_doubt: None,
+    unlock: Some("Destroy its session."),
     limits: Some("These limits rely on Consul’s waiting twice the lease. It promises only one."),
 };

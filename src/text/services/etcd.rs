@@ -19,5 +19,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     }),
     promotion: None,
     in_doubt: None,
+    unlock: None,
     limits: None,
 };

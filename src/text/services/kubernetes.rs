@@ -19,6 +19,7 @@ pub static WORDS: ServiceWords = ServiceWords {
     }),
     promotion: None,
     in_doubt: None,
+    unlock: None,
     limits: Some(
         "A freeze during a renewal counts against RenewDeadline. A takeover can take longer than LeaseDuration plus RetryPeriod. That common formula leaves out the waiter’s jitter.",
     ),

@@ -44,6 +44,8 @@ pub struct ServiceWords {
 
     /// What a reader has to know about its limits.
     pub limits: Option<&'static str>,
+    /// How to free the lock of a dead client by hand. None if that is over before anybody could.
+    pub unlock: Option<&'static str>,
 }
 
 /// What happens to a service that elects its leader.

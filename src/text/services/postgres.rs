@@ -16,6 +16,7 @@ pub static WORDS: ServiceWords = ServiceWords {
     election: None,
     promotion: Some("Advisory locks are not replicated."),
     in_doubt: None,
+    unlock: Some("Find its session in pg_locks, and end that with pg_terminate_backend."),
     limits: Some(
         "The longest wait is for a host that vanishes: only TCP keepalive notices that. An idle process that dies frees the lock at once. Idle timeouts are left out.",
     ),

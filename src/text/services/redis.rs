@@ -20,5 +20,6 @@ pub static WORDS: ServiceWords = ServiceWords {
          then.",
     ),
     in_doubt: None,
+    unlock: Some("Delete its key in Redis."),
     limits: None,
 };

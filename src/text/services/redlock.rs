@@ -14,5 +14,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     election: None,
     promotion: None,
     in_doubt: None,
+    unlock: Some("Delete its key on every Redis server."),
     limits: None,
 };

@@ -14,5 +14,6 @@ pub static WORDS: ServiceWords = ServiceWords {
     election: None,
     promotion: None,
     in_doubt: None,
+    unlock: Some("Set lock_until of its row to the present time."),
     limits: None,
 };

@@ -27,5 +27,6 @@ pub static WORDS: ServiceWords = ServiceWords {
              has the lock, and connects again."
         )
     }),
+    unlock: None,
     limits: None,
 };

@@ -149,7 +149,4 @@ test("in a low window, each button brings its result into view", async ({ page }
   await expect(picture(page)).toBeInViewport({ ratio: 0.95 });
   await page.getByRole("button", { name: "Guess first" }).press("Enter");
   await expect(says(page)).toBeInViewport();
-  await open(page, "pause=9&ask=lease");
-  await page.locator(".limits:not([data-stale]) thead a").press("Enter");
-  await expect(page.locator("#witness")).toBeInViewport({ ratio: 0.6 });
 });

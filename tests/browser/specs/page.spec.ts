@@ -73,7 +73,7 @@ test("clicks and choices from before the program has loaded are not lost", async
 
 test("every control of the static page has an id of its own", async ({ page }) => {
   await openEarly(page);
-  const controls = page.locator(":is(#simulator, #own-lock) :is(button, select, input):visible");
+  const controls = page.locator("#simulator :is(button, select, input):visible");
   const ids = await controls.evaluateAll((all) => all.map((control) => control.dataset.id));
   expect(ids).not.toContain(undefined);
   expect(new Set(ids).size).toBe(ids.length);

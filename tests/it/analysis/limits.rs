@@ -1,8 +1,8 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
-use lock_simulator::analysis::limits::{Limit, Loss, NoLimit, Report};
+use lock_simulator::analysis::limits::{Limit, Limits, Loss, NoLimit};
 use lock_simulator::analysis::search::Search;
-use lock_simulator::link::{Bounds, Params, Renewal, Starts, schema};
+use lock_simulator::link::{Bounds, Params, Query, Starts};
 use lock_simulator::sim::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, OutcomeClass,
     Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
@@ -13,14 +13,10 @@ use crate::support::{
     A, B, Played, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
 };
 
-fn report(link: &str) -> Report {
-    Report::of(&linked(link).params)
-}
-
-/// The answers for the reader's lease.
+/// The limits of a link, in words.
 fn answers(link: &str) -> [String; 4] {
-    let report = report(link);
-    report.rows(&report.own).map(|row| row.answer.replace('\u{a0}', " "))
+    let params = linked(link).params;
+    Limits::of(&params).rows(&params).map(|row| row.answer.replace('\u{a0}', " "))
 }
 
 /// Random locks, and rare ones whose limits were once too generous, or took minutes.
@@ -121,17 +117,6 @@ fn assert_takes_over(params: &Params, longest: Duration, runs: usize) {
 }
 
 #[test]
-fn the_shortest_lease_fits_the_freeze_at_its_worst_moment() {
-    for (link, lease) in [
-        ("", 9),
-        ("service=redis&pause=12&work=40&lease=60", 53),
-        ("work=40&pause=12&lease=10", 19),
-    ] {
-        assert_eq!(report(link).lease.length, Ok(seconds(lease)), "{link}");
-    }
-}
-
-#[test]
 fn a_freeze_can_begin_just_before_a_renewal() {
     assert_eq!(
         answers("work=40&pause=12&lease=10"),
@@ -153,23 +138,10 @@ fn only_a_check_that_rules_a_loss_out_gets_a_no() {
 }
 
 #[test]
-fn where_no_lease_fits_renewal_is_offered() {
-    let report = report("service=redis&scenario=overrun&lease=60&pause=48h&storage=conditional");
-    assert_eq!(report.lease.length, Err(NoLimit::Impossible));
-    assert!(report.summary().1.contains("No lease of up to 48\u{a0}h fits. If you renew it"));
-}
-
-#[test]
 fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
     for params in locks() {
-        let report = Report::of(&params);
-        let own = report.own.freeze.length.map(|longest| (params, longest));
-        let advised = report.advice.map(|it| ((it.applied(params)).settled(), report.freeze));
-        for (params, length) in own
-            .into_iter()
-            .chain(advised)
-            .flat_map(|(params, length)| [(params, length), (params, length * 9 / 10)])
-        {
+        let Ok(longest) = Limits::of(&params).freeze.length else { continue };
+        for length in [longest, longest * 9 / 10] {
             assert_survives_freeze(&params, length, 25);
         }
     }
@@ -179,7 +151,7 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
     let (mut tried, mut costly) = (0, Vec::new());
     for params in search_bases().take(150) {
-        let Ok(length) = Report::of(&params).own.freeze.length else { continue };
+        let Ok(length) = Limits::of(&params).freeze.length else { continue };
         let gap = millis(1) + params.jitter;
         for second in [B, A] {
             let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
@@ -217,50 +189,21 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
 #[test]
 fn no_wait_after_a_crash_is_longer_than_its_limit() {
     for params in locks() {
-        let limits = Report::of(&params).own;
+        let limits = Limits::of(&params);
         let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
         assert_takes_over(&params, longest, 25);
     }
 }
 
 #[test]
-fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
+fn each_witness_shows_its_answer() {
     for params in sample(any_setups()).take(600) {
-        let (report, link) = (Report::of(&params), link(&params));
-        let (is_met, is_sound) = (report.is_met_by(&report.own), report.is_sound());
-        let fits = |limits| report.is_met_by(limits);
-        assert!(report.fitting.as_ref().is_none_or(fits), "{link}");
-        let Report { freeze, own, lease, advice, .. } = report;
-        let advised = advice.map(|it| it.applied(params));
-        assert!(advised.and_then(|it| it.broken_rule()).is_none(), "{link}");
-        if !params.profile().has_lease() {
-            assert!(lease.length.is_err(), "{link}");
-        } else if is_met && is_sound {
-            // Only the minimum hold can make the lease longer than one that fits.
-            // If the client renews it, the freeze can come during that hold too.
-            let hold = advised.map_or(Duration::ZERO, |it| it.hold);
-            let is_renewed = hold > params.hold
-                && params.renewal() == Renewal::On
-                && !params.profile().keeps_hold();
-            let renewed = params.work_of_a() + freeze + (params.latency + params.jitter) * 8;
-            let enough = own.lease.max(if is_renewed { hold + renewed } else { hold });
-            let field = params.library().and_then(|it| it.field(&schema::LEASE, &params));
-            let step = field.map_or(seconds(1), |it| it.unit.step());
-            assert!(lease.length.is_ok_and(|it| it <= enough.round_up(step)), "{link}");
-        } else if let Some(advice) = advice.filter(|_| !is_met) {
-            assert!(advice.lease > own.lease || advice.deadline.is_some(), "{link}");
-        }
+        let (own, link) = (Limits::of(&params), link(&params));
         assert!(
             own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),
             "{link}"
         );
-        assert!(
-            // A second e-mail needs no lost lock: a late timer is enough.
-            !(own.survives(freeze)
-                && params.workload != WorkloadKind::Cron
-                && matches!(own.loss, Loss::ByOwnFreeze(_) | Loss::WithoutFault(_))),
-            "{link}"
-        );
+
         let witness = own.freeze.witness;
         if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
             assert!(!costs_the_lock(&run(witness)), "{link}");
@@ -273,7 +216,7 @@ fn each_witness_shows_its_answer_and_no_two_answers_contradict_each_other() {
 
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
-    for params in search_bases().filter(|it| Report::of(it).own.loss == Loss::RuledOut).take(40) {
+    for params in search_bases().filter(|it| Limits::of(it).loss == Loss::RuledOut).take(40) {
         let bounds = Bounds::usual(Property::worst(params.workload));
         assert_eq!(Search::new(&params, bounds).finish().query(), None);
     }
@@ -292,7 +235,7 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         if let Some(found) = Search::new(&params, bounds).finish().counterexample {
             let length = found.faults.iter().next().map(|fault| fault.length());
             assert!(
-                !Report::of(&params).own.survives(length.unwrap_or_default()),
+                !Limits::of(&params).survives(length.unwrap_or_default()),
                 "{}",
                 link(&run(found).params)
             );
@@ -301,28 +244,9 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
 }
 
 #[test]
-fn a_freeze_that_loses_data_only_with_bad_timing_is_said_to_lose_data() {
-    for link in ["pause=4.6", "pause=4.9&starts=0.45,0.7", "service=redis&retry=10000&pause=5"] {
-        assert!(matches!(report(link).own.loss, Loss::ByOwnFreeze(_)), "{link}");
-    }
-}
-
-#[test]
-fn the_shortest_lease_is_not_longer_than_a_lease_of_the_reader_that_fits() {
-    assert_eq!(report("service=redis&lease=8.7").lease.length, Ok(millis(8_700)));
-}
-
-#[test]
-fn a_lease_that_makes_the_readers_own_run_worse_is_not_advised() {
-    let partition = report("storage=fencing&work=20&scenario=partition&pause=3");
-    assert!(partition.is_worse_for_run && !report("").is_worse_for_run);
-    assert_eq!(partition.summary().0, "If nothing fails, you keep the lock.");
-}
-
-#[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
     for params in locks() {
-        for (form, limit) in Report::of(&params).own.outages {
+        for (form, limit) in Limits::of(&params).outages {
             if let Some(length) = tried_length(limit) {
                 assert_survives_outage(&params, form, length, 25);
             }
@@ -356,7 +280,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
         for workload in ["update", "cron"] {
             let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
             let params = linked(&lock).params;
-            let limits = Report::of(&params).own;
+            let limits = Limits::of(&params);
             assert_survives_freeze(&params, tried_length(limits.freeze).expect(&lock), 1_000);
             for form in [OutageForm::Hang, OutageForm::Refuse] {
                 assert_survives_outage(
@@ -375,15 +299,20 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
 }
 
 #[test]
-fn an_outage_that_loses_data_in_the_readers_run_is_said_to_lose_data() {
-    let title = report("scenario=outage&work=60&pause=30&clients=3&again=on").summary().0;
-    assert_eq!(title, "An outage of 30\u{a0}s can lose your data.");
-}
-
-#[test]
 fn the_limit_for_a_freeze_covers_the_renewals_of_a_minimum_hold() {
     assert_eq!(
         answers("workload=cron&work=1&lease=10&hold=30")[0],
         answers("workload=cron&work=31&lease=10")[0]
     );
+}
+
+#[test]
+fn limits_that_would_take_millions_of_renewals_are_not_known() {
+    for link in [
+        "service=kubernetes&lease=48h&interval=0.1&workload=leader",
+        "workload=leader&lease=48h&deadline=48h&scenario=outage&pause=48h",
+        "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
+    ] {
+        assert_eq!(Limits::of(&Query::parse(link).0.params).freeze.length, Err(NoLimit::Unknown));
+    }
 }

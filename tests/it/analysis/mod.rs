@@ -6,7 +6,7 @@ mod editing;
 mod fault_sentences;
 pub mod limits;
 mod moments;
-mod remedies;
+pub mod remedies;
 mod search;
 mod search_agrees;
 mod search_replays;

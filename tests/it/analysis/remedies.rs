@@ -6,7 +6,7 @@ use lock_simulator::link::Params;
 
 use crate::support::{linked, run, seconds};
 
-fn remedy(link: &str) -> Option<Params> {
+pub fn remedy(link: &str) -> Option<Params> {
     match next_step(&Run::of(linked(link).params)) {
         NextStep::Remedy(_, _, params) => Some(params),
         NextStep::Begin(..) | NextStep::Grow => None,
@@ -16,7 +16,7 @@ fn remedy(link: &str) -> Option<Params> {
 #[test]
 fn a_minimum_hold_comes_with_a_lease_that_lasts_as_long() {
     let held = remedy("service=redis&workload=cron&scenario=late&pause=3").expect("a remedy");
-    assert_eq!(held.hold, seconds(10));
+    assert_eq!(held.hold, seconds(15));
     assert_eq!(run(Params { pause: seconds(9), ..held }).outcome.duplicates, 0);
 }
 

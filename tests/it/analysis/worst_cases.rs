@@ -1,6 +1,6 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
-use lock_simulator::analysis::limits::Report;
+use lock_simulator::analysis::limits::Limits;
 use lock_simulator::link::{Params, Query};
 use lock_simulator::sim::{
     Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time,
@@ -31,7 +31,7 @@ fn leader(link: &str) -> Params {
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     let services = ServiceKind::WORDS.iter().map(|word| format!("service={word}&retry=2000"));
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
-        let limits = Report::of(&(lock).settled()).own;
+        let limits = Limits::of(&(lock).settled());
         let length = |limit| tried_length(limit).expect("there is a limit");
         let outages =
             limits.outages.iter().filter_map(|(form, it)| Some(form.lasting(tried_length(*it)?)));
@@ -63,10 +63,13 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
 
 #[test]
 fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
-    let report = Report::of(&(leader("service=kubernetes")).settled());
-    let longest = report.own.takeover.length.expect("B takes over");
+    let lock = leader("service=kubernetes");
+    let longest = Limits::of(&lock).takeover.length.expect("B takes over");
     assert!((millis(23_800)..millis(24_100)).contains(&longest), "{longest}");
-    assert!(report.summary().1.contains("leaves out the waiter’s jitter"));
+    assert!(
+        lock_simulator::text::limits::caveats(&lock)
+            .any(|it| it.contains("leaves out the waiter’s jitter"))
+    );
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests of `locksim`, from the outside.
 
+mod check;
 mod run;
 mod search;
 
@@ -53,8 +54,8 @@ fn a_closed_pipe_is_no_error() {
 #[test]
 fn each_limit_has_a_witness_and_a_number_or_a_reason() {
     let usual = json("limits", &[]);
-    assert_eq!(usual["lease"]["us"], 9_000_000);
-    for key in ["freeze", "takeover", "lease"] {
+    assert!(usual["lease"].is_null() && usual["settings"].is_null(), "it gives no advice");
+    for key in ["freeze", "takeover"] {
         let witness = usual[key]["witness"].as_str().expect("a link");
         assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
     }
@@ -63,8 +64,7 @@ fn each_limit_has_a_witness_and_a_number_or_a_reason() {
         9_500_000
     );
     let slow = json("limits", &["service=redis&work=48h&latency=5000"]);
-    for (key, why) in [("freeze", "impossible"), ("takeover", "unbounded"), ("lease", "impossible")]
-    {
+    for (key, why) in [("freeze", "impossible"), ("takeover", "unbounded")] {
         assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &why.into()));
     }
 }

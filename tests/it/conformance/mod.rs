@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use lock_simulator::analysis::limits::{Limit, Report, covers};
+use lock_simulator::analysis::limits::{Limit, Limits, covers};
 use lock_simulator::conformance::clients::{
     Action, Case, Measurement, Prediction, Timeline, tolerance,
 };
@@ -56,6 +56,34 @@ fn no_program_has_changed_since_its_cases_were_run() {
 }
 
 #[test]
+fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_that_the_check_prints()
+ {
+    let record = cases();
+    for library in Library::all().filter(|it| it.program.is_some()) {
+        let planned = plan::of_advice(library).expect(library.name);
+        let [old, advised] =
+            planned.map(|case| record.iter().find(|it| it.is_same(&case)).expect(HOW_TO_MEND));
+        assert!(advised.params().snippet().is_some(), "{}", advised.query);
+        for (case, passes) in [(old, false), (advised, true)] {
+            let params = case.params();
+            let has_crash = params.faults.iter().any(|it| it.kind == FaultKind::Crash);
+            let is_fine = |real: &Timeline| match real.time(('B', Action::Acquires)) {
+                next if has_crash => next.is_some(),
+                next if params.workload.repeats() => next.is_none() && real.is_kept(),
+                next => next.is_some() && real.is_kept(),
+            };
+            let real: Vec<bool> =
+                case.runs.iter().flat_map(|run| &run.timeline).map(is_fine).collect();
+            assert!(
+                real.len() >= 3 && real.iter().all(|it| *it == passes),
+                "{}: {real:?}",
+                case.query
+            );
+        }
+    }
+}
+
+#[test]
 fn the_version_of_each_entry_is_the_one_that_ran() {
     for case in cases() {
         let (Some(library), Some(run)) = (case.params().library(), case.runs.last()) else {
@@ -105,7 +133,7 @@ fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
         let params = setup(&case.query);
         let Some(fault) = params.setup().faults.first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
-        let limits = std::cell::LazyCell::new(|| Report::of(&params).own);
+        let limits = std::cell::LazyCell::new(|| Limits::of(&params));
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
             let stays = |limit: Limit| real.is_kept() || !covers(limit.length, fault.length());
             let holds = match fault.kind {
@@ -140,9 +168,9 @@ fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
     ] {
         let params = setup(link);
         let wait = millis(takeover).saturating_sub(tolerance(params.workload));
-        assert!(covers(Report::of(&params).own.takeover.length, wait), "{link}");
+        assert!(covers(Limits::of(&params).takeover.length, wait), "{link}");
     }
-    assert!(!covers(Report::of(&setup(kubernetes)).own.outage().1.length, seconds(11)));
+    assert!(!covers(Limits::of(&setup(kubernetes)).outage().1.length, seconds(11)));
 }
 
 #[test]

@@ -4,11 +4,12 @@ use lock_simulator::analysis::limits::{Limits, NoLimit, covers};
 use lock_simulator::link::Params;
 use lock_simulator::sim::{Duration, EventKind, GaveUp, OutageForm, OutcomeClass};
 
-use super::{advised, query, report};
+use super::query;
+use crate::check::proposed;
 use crate::support::{A, B, at, first, has, linked, millis, run, said, seconds};
 
 fn limits(link: &str) -> Limits {
-    report(&query(link)).own
+    Limits::of(&query(link).params)
 }
 
 fn survives_freeze(link: &str, length: Duration) -> bool {
@@ -29,7 +30,7 @@ fn with_release_on_cancel_client_go_leads_on_while_its_release_hangs() {
 
 #[test]
 fn the_advice_for_client_go_leaves_room_for_a_release_that_hangs() {
-    let params = advised("library=client-go&shutdown=release&scenario=outage&pause=60");
+    let params = proposed("library=client-go&shutdown=release&outage=60");
     let faults = query("scenario=custom&faults=cut:A-service:1").params;
     let cut = run(Params { scenario: faults.scenario, faults: faults.faults, ..params });
     assert_eq!(cut.outcome.work_overlap, Duration::ZERO);

@@ -366,12 +366,3 @@ fn the_documents_name_every_kind_of_fault() {
         assert!(commands.contains(kind.word()), "docs/command-line.md lacks {}", kind.word());
     }
 }
-
-#[test]
-fn the_work_of_a_moves_into_the_key_that_another_scenario_has_for_it() {
-    let [overrun, library] =
-        ["scenario=overrun&pause=25", "library=redsync"].map(|it| Query::parse(it).0.params);
-    let moved = library.with_work_of_a(overrun.work_of_a());
-    assert_eq!(Query::from(moved).print(), "library=redsync&work=25");
-    assert_eq!(overrun.with_work_of_a(moved.work_of_a()), overrun);
-}

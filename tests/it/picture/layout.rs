@@ -1,8 +1,9 @@
 //! Picture and story over random runs.
 
 use crate::support::{custom_setups, long_setups, sample, setups, workload_setups};
-use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Benefit, Run, explain, next_step};
+use lock_simulator::analysis::next_step::{Benefit, NextStep};
+use lock_simulator::analysis::{Run, explain, next_step};
+use lock_simulator::link::check::Guards;
 use lock_simulator::link::{Params, Query};
 use lock_simulator::picture;
 use lock_simulator::picture::{Form, Picture, Scene, Shape, Story, Text, View};
@@ -226,4 +227,36 @@ fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
         let lines = log(&run).len();
         assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {link}");
     }
+}
+
+#[test]
+fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_one() {
+    let mut flaws = Vec::new();
+    for advice in crate::check::properties::ADVICE.iter() {
+        let runs: Vec<Run> =
+            [advice.trial].into_iter().chain(advice.retrial).map(Run::of).collect();
+        let guards = advice.query.guards();
+        for picture in [288.0, 336.0, 700.0]
+            .into_iter()
+            .flat_map(|width| picture::check::figures(&runs, guards, width))
+        {
+            let says = |word: &str| {
+                picture
+                    .shapes
+                    .iter()
+                    .any(|it| matches!(it, Shape::Text(text) if text.words.contains(word)))
+            };
+            let is_file = ["line", "data", "mail", "Saved"].into_iter().any(says);
+            assert!(
+                guards != Guards::Effect || says("Payments") && !is_file,
+                "{}",
+                advice.query.print()
+            );
+            flaws.extend(
+                flaw(&picture, true)
+                    .map(|it| format!("{}, {} px: {it}", advice.query.print(), picture.width)),
+            );
+        }
+    }
+    assert!(flaws.is_empty(), "{flaws:#?}");
 }

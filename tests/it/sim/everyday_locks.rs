@@ -95,7 +95,7 @@ fn after_hours_of_waiting_for_a_dead_host_the_page_offers_a_shorter_keepalive() 
         "{}",
         said(&trace)
     );
-    assert_eq!(remedy(&trace).keepalive, seconds(30));
+    assert_eq!(remedy(&trace).keepalive, seconds(55));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! The three forms of an outage.
 
-use lock_simulator::analysis::limits::{NoLimit, Report};
+use lock_simulator::analysis::limits::{Limits, NoLimit};
 use lock_simulator::sim::{Ended, EventKind, OutageForm, OutcomeClass, ServiceKind};
 
 use crate::support::{A, B, acquired, at, ended, has, linked, run, said, seconds};
@@ -15,7 +15,7 @@ fn a_deadline_of_61_seconds_survives_a_minute_of_refusals_but_not_35_seconds_of_
     let lock = "library=client-go&lease=66&deadline=61";
     let stepdowns = |outage| linked(&format!("{lock}&scenario=outage&{outage}")).outcome.stepdowns;
     assert_eq!(["down=refuse&pause=60", "pause=35", "pause=30"].map(stepdowns), [0, 1, 0]);
-    let limits = Report::of(&linked(lock).params).own;
+    let limits = Limits::of(&linked(lock).params);
     let (form, worst) = limits.outage();
     assert_eq!(form, OutageForm::Hang);
     assert!(worst.length.is_ok_and(|it| (seconds(30)..seconds(31)).contains(&it)), "{worst:?}");
@@ -28,9 +28,9 @@ fn a_key_without_expiry_survives_any_outage_but_a_restart() {
     let trace = linked(&format!("{lock}&scenario=outage&down=forget&pause=1"));
     assert!(acquired(&trace, B).0 < at(2_000) && ended(&trace, A, Ended::Forgotten) < at(400));
     assert!(said(&trace).contains("Redis restarted and forgot A’s lock."), "{}", said(&trace));
-    let report = Report::of(&trace.params);
-    assert_eq!(report.own.outage_of(OutageForm::Hang).length, Err(NoLimit::Unbounded));
-    assert_eq!(report.rows(&report.own)[1].answer, "none, if the service restarts");
+    let limits = Limits::of(&trace.params);
+    assert_eq!(limits.outage_of(OutageForm::Hang).length, Err(NoLimit::Unbounded));
+    assert_eq!(limits.rows(&trace.params)[1].answer, "none, if the service restarts");
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn a_restart_costs_the_lock_exactly_where_the_limits_say_so() {
         let trace = linked(&format!(
             "service={service}&lease=15&work=3&scenario=outage&down=forget&pause=1"
         ));
-        let (form, limit) = Report::of(&trace.params).own.outage();
+        let (form, limit) = Limits::of(&trace.params).outage();
         let forgets = ["redis", "redlock", "postgres"].contains(service);
         assert_eq!(
             (has(&trace, is_forgotten), form == OutageForm::Forget),

@@ -41,7 +41,7 @@ fn a_short_job_runs_on_every_instance_unless_it_holds_the_lock_or_has_a_key() {
         [(2, Duplicated), (0, Safe), (0, Protected), (2, Duplicated)]
     );
     assert!(said(&with("")).starts_with("The e-mail is sent twice. The timers were 2 s apart."));
-    assert_eq!(remedy(&with("")).hold, seconds(10));
+    assert_eq!(remedy(&with("")).hold, seconds(15));
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn nothing_runs_for_a_day_after_a_job_with_a_lease_of_a_day_was_killed() {
     let trace = job("every=10m&lease=24h&scenario=custom&faults=crash:A:0.2");
     assert_eq!((trace.outcome.missed, trace.outcome.class()), (144, Interrupted));
     assert!(said(&trace).starts_with("The job did not run for 24 h. A crashed."));
-    assert_eq!(remedy(&trace).lease, seconds(5));
+    assert_eq!(remedy(&trace).lease, seconds(15));
     let log = log_text(&trace.sorted());
     assert!(log.contains("Jobs 3 to 144 go like job 2.") && log.lines().count() < 40, "{log}");
 }
@@ -87,7 +87,7 @@ fn a_leader_quits_in_an_outage_that_is_longer_than_its_deadline() {
         [(1, Interrupted), (0, Safe)]
     );
     assert!(said(&with(2)).starts_with("A gave up, though it was healthy."));
-    assert_eq!(remedy(&with(2)), with(10).params);
+    assert_eq!(remedy(&with(2)), with(11).params);
 }
 
 #[test]

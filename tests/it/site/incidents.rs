@@ -1,8 +1,9 @@
 //! The gallery of runs that were rebuilt from public reports.
 
 use lock_simulator::analysis::Run;
-use lock_simulator::library::Library;
+use lock_simulator::library::{Library, SymptomId};
 use lock_simulator::link::Query;
+use lock_simulator::link::check::CheckQuery;
 use lock_simulator::sim::{Outcome, OutcomeClass};
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 use lock_simulator::text::log_text;
@@ -198,7 +199,7 @@ fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
         assert!(!text.contains('>'), "{text}");
         match tag.strip_prefix('/') {
             Some(name) => assert_eq!(open.pop(), Some(name)),
-            None => open.extend(tag.split(' ').next()),
+            None => open.extend(tag.split(' ').next().filter(|name| *name != "img")),
         }
     }
     assert!(open.is_empty(), "{open:?}");
@@ -208,16 +209,21 @@ fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
 }
 
 #[test]
-fn every_symptom_has_a_run_with_a_harm_and_every_fix_a_run_without_one() {
+fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
+    assert!(SYMPTOMS.iter().map(|it| it.id).eq(SymptomId::ALL.iter().copied()));
     for symptom in SYMPTOMS {
         assert!(outcome(symptom.run).class() < OutcomeClass::Protected, "{}", symptom.run);
-        for (_, fixed) in symptom.fixes {
+        let (fix, check) = (symptom.fix(), crate::check::query(symptom.check));
+        assert_eq!(check.lock, CheckQuery::of_run(&Query::parse(symptom.run).0.params).lock);
+        assert_eq!(fix.warning.is_some(), symptom.risk.is_some(), "{}", symptom.check);
+        assert!(fix.run.is_some() || fix.warning.is_some(), "{}", symptom.check);
+        for fixed in fix.run.iter() {
             let after = outcome(fixed);
             // No setting brings back the period in which a job was killed.
             let is_one_crash = after.missed == 1 && outcome(symptom.run).missed > 100;
             assert!(after.class() >= OutcomeClass::Protected || is_one_crash, "{fixed}");
         }
-        assert!(symptom.incidents.len() + symptom.reports.len() > 0, "{}", symptom.id);
+        assert!(symptom.incidents.len() + symptom.reports.len() > 0, "{}", symptom.check);
     }
 }
 
@@ -225,7 +231,7 @@ fn every_symptom_has_a_run_with_a_harm_and_every_fix_a_run_without_one() {
 fn each_message_of_a_library_stands_under_its_symptom_with_a_real_run_that_caused_it() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
     for message in Library::all().flat_map(|library| library.messages) {
-        let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom));
+        let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.word()));
         let shown = format!("<samp>{}</samp>", message.text);
         let (_, after) = symptom.and_then(|it| it.split_once(&shown)).expect(message.text);
         let causes = after.split("</p>").next().unwrap_or_default();

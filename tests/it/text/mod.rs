@@ -1,6 +1,5 @@
 //! The sentences about a run.
 
-mod chooser;
 mod corners;
 mod downtime;
 mod goldens;

@@ -1,7 +1,6 @@
-//! The limits of the reader's lock, and below them the search.
+//! The search for faults that break the run above.
 
 mod asked;
-mod limits;
 mod search;
 
 use gloo_timers::callback::Timeout;
@@ -11,7 +10,8 @@ use crate::app::shared::browser;
 use crate::app::shared::page::{Change, Page};
 use crate::link::{Inquiry, Params};
 use crate::sim::{Guarantee, Policy};
-use limits::Limits;
+
+use super::sections::check_link;
 use search::Search;
 
 /// The questions, of which one can be open.
@@ -30,8 +30,8 @@ pub fn Answers(page: Page) -> impl IntoView {
         asked
     });
     view! {
-        <Limits page />
         <Search page open />
+        <p class="lead"><a href=move || check_link(&page.query.read().params)>"Check these settings"</a> ", with your own work, freeze and wait."</p>
     }
 }
 

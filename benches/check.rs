@@ -1,0 +1,28 @@
+//! How long an answer of the check takes: `cargo bench --bench check`.
+
+use divan::Bencher;
+use lock_simulator::analysis::adviser::advise;
+use lock_simulator::link::check::CheckQuery;
+use lock_simulator::text::check::Answer;
+
+fn main() {
+    divan::main();
+}
+
+#[divan::bench(sample_count = 11, args = [
+    "library=redisson&renew=off&lease=10&work=25&guards=effect",
+    "library=redisson&work=40&freeze=12&guards=work",
+    "library=laravel&every=5m&work=40&guards=work",
+    "library=shedlock&every=24h&work=20m&guards=work",
+    "library=redis-py&work=40&guards=work",
+    "library=curator&work=40&freeze=30&guards=work",
+    "library=client-go&outage=60&guards=work",
+    "library=client-go&outage=60&wait=60&guards=work",
+    "library=client-go&lease=60&deadline=55&interval=10&guards=work",
+    "library=patroni&outage=15&wait=60&guards=work",
+    "service=postgres&work=1",
+])]
+fn answer(bencher: Bencher, link: &str) {
+    let query = CheckQuery::parse(link).0;
+    bencher.bench(|| Answer::of(&advise(divan::black_box(&query))));
+}

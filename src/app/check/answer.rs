@@ -1,0 +1,162 @@
+//! The answer of the check.
+
+use std::sync::Arc;
+
+use leptos::either::Either;
+use leptos::prelude::*;
+
+use super::figures::{Figures, Plots};
+use super::worker::Reply;
+use super::{Check, show_answer};
+use crate::app::shared::browser;
+use crate::app::shared::clipboard::copy;
+use crate::link::check::CheckQuery;
+use crate::text::check::symptoms::{Cause, Likelihood, symptom_words};
+use crate::text::check::{Answer, Cell, Code, Remark, Row, Step};
+
+/// The causes of the reader's symptom. Once there is an answer, it tells them apart.
+#[component]
+pub fn Causes(check: Check, current: Signal<Option<Arc<Reply<Answer>>>>) -> impl IntoView {
+    let symptom = Memo::new(move |_| check.query.read().symptom);
+    let cause = move |(place, cause): (usize, &'static Cause)| {
+        let likelihood = move || current.get().and_then(|it| it.content.causes.get(place).copied());
+        view! {
+            <li class:fits=move || likelihood() == Some(Likelihood::Fits)>
+                {cause.text} " " <small>{move || likelihood().map(Likelihood::words)}</small>
+            </li>
+        }
+    };
+    move || {
+        symptom.get().map(|id| {
+            view! {
+                <div class="causes">
+                    <p><a href=format!("incidents.html#{}", id.word())>"Your symptom"</a> " has these causes, the commonest first:"</p>
+                    <ol>{symptom_words(id).causes.iter().enumerate().map(cause).collect_view()}</ol>
+                </div>
+            }
+        })
+    }
+}
+
+/// One answer, from its headline to its assumptions.
+#[component]
+pub fn Explained(check: Check, reply: Arc<Reply<Answer>>) -> impl IntoView {
+    let Answer {
+        headline,
+        why,
+        is_bad,
+        caption,
+        figures,
+        ways_out,
+        steps,
+        proposed,
+        rows,
+        price,
+        risks,
+        program,
+        assumptions,
+        ..
+    } = reply.content.clone();
+    let advised = proposed.as_deref().map_or(reply.query, |it| CheckQuery::parse(it).0);
+    let columns: Vec<String> = figures.iter().map(|it| it.text.to_lowercase()).collect();
+    let way = move |Remark { text, query }| {
+        query.map(|query| view! { <CheckLink check query class="btn" text /> })
+    };
+    let risk = |Remark { text, query }| view! { <li>{text} " " {query.map(|it| view! { <a href=format!("./?{it}")>"See it"</a> })}</li> };
+    let program = program.map(|it| Code {
+        label: it.origin,
+        old: Vec::new(),
+        new: it.text.lines().map(String::from).collect(),
+    });
+    view! {
+        <h2 class:no=is_bad>{headline}</h2>
+        <p>{why}</p>
+        {(!ways_out.is_empty()).then(|| view! { <div class="ways"><h3>"Choose a way out"</h3>{ways_out.into_iter().map(way).collect_view()}</div> })}
+        <Figures shown=figures caption guards=reply.query.guards() />
+        {(!steps.is_empty()).then(|| view! { <ol class="changes">{steps.into_iter().map(|step| view! { <Change step /> }).collect_view()}</ol> })}
+        <Needs rows columns />
+        <p class="small">
+            "Each number opens its run. "
+            {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
+        </p>
+        {(!price.is_empty()).then(|| view! { <h3>"The price"</h3><p>{price.join(" ")}</p> })}
+        {(!risks.is_empty()).then(|| view! { <h3>"What can still happen"</h3><ul>{risks.into_iter().map(risk).collect_view()}</ul> })}
+        {program.map(|code| view! { <details><summary>"The whole program"</summary><Snippet code /></details> })}
+        {advised.lock.profile().expires().then(|| view! { <Plots query=advised /> })}
+        <details>
+            <summary>"What we assume"</summary>
+            <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
+            <p><a href="conformance.html#clients">"How the model compares with real runs"</a></p>
+        </details>
+    }
+}
+
+/// A link to another check, which opens without loading the page anew.
+#[component]
+fn CheckLink(check: Check, query: String, class: &'static str, text: String) -> impl IntoView {
+    let href = format!("?{query}");
+    let open = move |event: web_sys::MouseEvent| {
+        if browser::is_plain_click(&event) {
+            event.prevent_default();
+            check.open(&query);
+            show_answer();
+        }
+    };
+    view! { <a class=class href=href on:click=open>{text}</a> }
+}
+
+#[component]
+fn Change(step: Step) -> impl IntoView {
+    let mut code = step.code.into_iter();
+    let other = |code: Code| view! { <details><summary>{code.label.clone()}</summary><Snippet code /></details> };
+    view! {
+        <li>
+            <p><b>{step.title}</b> " " {step.why}</p>
+            {code.next().map(|code| view! { <Snippet code /> })}
+            {code.map(other).collect_view()}
+        </li>
+    }
+}
+
+/// Some lines, as a diff if they replace others. The button copies the new ones.
+#[component]
+fn Snippet(code: Code) -> impl IntoView {
+    let (says, copied) = (RwSignal::new(String::new()), code.new.join("\n"));
+    let lines = match code.old.is_empty() {
+        true => Either::Left(copied.clone()),
+        false => Either::Right((
+            code.old.into_iter().map(|line| view! { <del>{line}</del> }).collect_view(),
+            code.new.into_iter().map(|line| view! { <ins>{line}</ins> }).collect_view(),
+        )),
+    };
+    view! {
+        <div class="snippet">
+            <div>
+                <span>{code.label} " " <b role="status">{says}</b></span>
+                <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy"</button>
+            </div>
+            <pre class="code" tabindex="0">{lines}</pre>
+        </div>
+    }
+}
+
+#[component]
+fn Needs(rows: Vec<Row>, columns: Vec<String>) -> impl IntoView {
+    let span = columns.len() + 2;
+    let cell = |Cell { text, is_met, run }| {
+        let (mark, says) = if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
+        view! { <td><a href=format!("./?{run}") class:no=!is_met><span role="img" aria-label=says>{mark}</span>{text}</a></td> }
+    };
+    let row = |Row { name, demanded, cells, note }| {
+        view! {
+            <tr><th scope="row">{name}</th><td>{demanded}</td>{cells.into_iter().map(cell).collect_view()}</tr>
+            {(!note.is_empty()).then(|| view! { <tr class="note"><td colspan=span>{note}</td></tr> })}
+        }
+    };
+    view! {
+        <table class="needs">
+            <thead><tr><td></td><th scope="col">"you need"</th>{columns.into_iter().map(|it| view! { <th scope="col">{it}</th> }).collect_view()}</tr></thead>
+            <tbody>{rows.into_iter().map(row).collect_view()}</tbody>
+        </table>
+    }
+}

@@ -1,0 +1,165 @@
+//! The page "Check my lock". Its state is its link, and what is wrong in its fields.
+
+mod answer;
+mod fields;
+mod figures;
+mod finder;
+mod worker;
+
+pub use worker::reply;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::shared::browser;
+use crate::link::check::CheckQuery;
+use crate::text::check::Answer;
+use crate::text::check::form::{Form, Missing};
+use answer::{Causes, Explained};
+use fields::Fields;
+use finder::Finder;
+use worker::{Replies, Reply};
+
+/// The signals that all components of the page share.
+#[derive(Clone, Copy)]
+struct Check {
+    /// What the address says.
+    query: RwSignal<CheckQuery>,
+    /// What is wrong with the value of a field, by its key. There is no answer meanwhile.
+    problems: RwSignal<BTreeMap<&'static str, String>>,
+    /// What else is wrong with the address.
+    notices: RwSignal<Vec<String>>,
+    /// Counts the times that all fields got new values, from the address or with another lock.
+    loads: RwSignal<u32>,
+    /// The field in which the reader has typed last. More typing there is no new step of the history.
+    typed: StoredValue<Option<&'static str>>,
+}
+
+impl Check {
+    fn new(link: &str) -> Check {
+        let check = Check {
+            query: RwSignal::new(CheckQuery::parse("").0),
+            problems: RwSignal::default(),
+            notices: RwSignal::default(),
+            loads: RwSignal::new(0),
+            typed: StoredValue::new(None),
+        };
+        check.load(link);
+        check
+    }
+
+    /// Shows what a link says. The history stays as it is.
+    fn load(self, link: &str) {
+        let (query, notices) = CheckQuery::parse(link);
+        let (form, mut problems, mut others) = (Form::of(&query), BTreeMap::new(), Vec::new());
+        for notice in notices {
+            match notice.key().and_then(|key| form.find(key)) {
+                Some(input) => drop(problems.insert(input.key(), notice.mistake())),
+                None => others.push(notice.to_string()),
+            }
+        }
+        self.query.set(query);
+        self.problems.set(problems);
+        self.notices.set(others);
+        self.typed.set_value(None);
+        self.loads.update(|it| *it += 1);
+    }
+
+    /// Goes to another check, as a step of the history.
+    fn open(self, link: &str) {
+        browser::set_address(link, true);
+        self.load(link);
+    }
+
+    /// Takes the value of one field.
+    fn change(self, query: CheckQuery, typed: Option<&'static str>) {
+        if query != self.query.get_untracked() {
+            browser::set_address(
+                &query.print(),
+                typed.is_none() || typed != self.typed.get_value(),
+            );
+            self.typed.set_value(typed);
+            self.query.set(query);
+        }
+    }
+
+    /// The query, if it is complete and all fields are in order.
+    fn asked(self) -> Option<CheckQuery> {
+        Some(self.query.get())
+            .filter(|it| Missing::of(it).is_none() && self.problems.read().is_empty())
+    }
+}
+
+/// The form, and its answer.
+#[component]
+pub fn CheckPage() -> impl IntoView {
+    let check = Check::new(&browser::query_string());
+    let moved =
+        window_event_listener(leptos::ev::popstate, move |_| check.load(&browser::query_string()));
+    on_cleanup(move || moved.remove());
+    Effect::new(move || browser::set_theme(check.query.read().theme));
+    let asked = Memo::new(move |_| check.asked());
+    let Replies { latest: reply, status } = worker::ask::<Answer>(worker::ANSWER, asked.into());
+    let current = Signal::derive(move || reply.get().filter(|it| Some(it.query) == asked.get()));
+    let headline = move || current.get().map(|it| it.content.headline.clone());
+    let notice = |text: String| view! { <p class="notice">{text}</p> };
+    view! {
+        <Finder check />
+        <div role="alert">{move || check.notices.get().into_iter().map(notice).collect_view()}</div>
+        <div class="columns">
+            <form on:submit=|event| event.prevent_default()>
+                <Fields check />
+                {move || headline().map(|text| view! { <button type="button" class="peek txt line" on:click=|_| show_answer()>{text} " ↓"</button> })}
+            </form>
+            <section id="answer" tabindex="-1" aria-label="The answer">
+                <p class="hidden" role="status">{headline}</p>
+                <Causes check current />
+                <Show when=move || asked.read().is_some() fallback=move || view! { <Invitation check /> }>
+                    <Latest check reply status is_stale=Signal::derive(move || current.read().is_none()) />
+                </Show>
+            </section>
+        </div>
+    }
+}
+
+fn show_answer() {
+    browser::focus("#answer");
+    if let Some(answer) = document().get_element_by_id("answer") {
+        answer.scroll_into_view();
+    }
+}
+
+/// The last answer that has come. One for an earlier input is greyed out, and cannot be used.
+#[component]
+fn Latest(
+    check: Check,
+    reply: Signal<Option<Arc<Reply<Answer>>>>,
+    status: Signal<&'static str>,
+    is_stale: Signal<bool>,
+) -> impl IntoView {
+    view! {
+        <p class="progress" hidden=move || !is_stale.get()>{status}</p>
+        <div aria-busy=move || is_stale.get().to_string() inert=is_stale>
+            {move || reply.get().map(|reply| view! { <Explained check reply /> })}
+        </div>
+    }
+}
+
+/// Stands in the place of the answer, while the form lacks something.
+#[component]
+fn Invitation(check: Check) -> impl IntoView {
+    let has_problem = move || !check.problems.read().is_empty();
+    let missing = move || Missing::of(&check.query.read()).filter(|_| !has_problem());
+    view! {
+        <h2>{move || missing().map_or("One value is not possible.", |it| it.question)}</h2>
+        <p class="lead">
+            {move || match has_problem() {
+                true => "Its field says what is allowed. Your other values stay.",
+                false => "Enter the settings of your lock, and what it has to survive. We try each fault at its worst moment, and say what to change.",
+            }}
+        </p>
+        <p class="small">"It all runs in your browser. The address of the page has your values, but never the text that you paste."</p>
+    }
+}
