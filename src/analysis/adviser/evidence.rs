@@ -2,7 +2,7 @@
 
 use super::demand::{Demand, Finding, Need, gives_up_when_refused};
 use crate::analysis::limits::{Disruption, Holder, Loss, longest_overlap, with_late_timer};
-use crate::link::check::{CheckQuery, Guards};
+use crate::link::check::{CheckQuery, Guards, with_events_of};
 use crate::link::{Params, Scenario, Starts, ranges};
 use crate::sim::{ClientId, Duration, OutageForm, Outcome, Policy, Property};
 
@@ -72,37 +72,10 @@ fn with_two_leaders(run: Params) -> Params {
 /// The same events with other settings.
 pub fn replayed(run: Params, query: &CheckQuery) -> Params {
     let lock = if run.workload == query.lock.workload { query.run() } else { query.update() };
-    let Params {
-        scenario,
-        pause,
-        down,
-        work,
-        faults,
-        job,
-        starts,
-        seed,
-        clients,
-        latency,
-        jitter,
-        ..
-    } = run;
-    let tries = lock.tries.filter(|_| run.tries.is_some());
-    Params {
-        scenario,
-        pause,
-        down,
-        work,
-        faults,
-        job,
-        starts,
-        seed,
-        clients,
-        latency,
-        jitter,
-        tries,
-        ..lock
-    }
-    .settled()
+    // A trial can have its own clients and network, and waiters that never give up.
+    let Params { clients, latency, jitter, .. } = run;
+    let tries = run.tries.and(lock.tries);
+    Params { clients, latency, jitter, tries, ..with_events_of(lock, &run) }.settled()
 }
 
 /// The run without a fault in which a check at the storage can show what it does. Only an update reads data.

@@ -68,9 +68,14 @@ pub fn usual_lock(library: Option<LibraryId>, service: ServiceKind) -> Params {
 }
 
 fn only_lock(run: &Params) -> Params {
-    let mut query = Query::from(*run);
-    EVENTS.iter().for_each(|key| (key.set)(&mut query, key.default()));
-    Params { scenario: Scenario::Normal, ..query.params }
+    with_events_of(*run, &Params { scenario: Scenario::Normal, ..Params::default() })
+}
+
+/// A lock with all that happens in another run.
+pub fn with_events_of(lock: Params, run: &Params) -> Params {
+    let (mut query, run) = (Query::from(lock), Query::from(*run));
+    EVENTS.iter().for_each(|key| (key.set)(&mut query, (key.get)(&run)));
+    query.params
 }
 
 impl CheckQuery {

@@ -36,10 +36,9 @@ pub fn price(advice: &Advice) -> Vec<String> {
             name::LEASE if lock.lease < advice.query.lock.lease => {
                 let work = limits(Need::Work).map(|(_, it)| ("Work", it));
                 let (what, limit) = work.or(limits(Need::Freeze).map(|(_, it)| ("A freeze", it)))?;
-                let overlap = if lock.workload.is_scheduled() {
-                    " A job that is due after that can run beside it."
-                } else {
-                    ""
+                let overlap = match lock.workload.is_scheduled() && lock.lease < lock.every {
+                    true => " The lock is always over when the next job is due, so a job that is still running does not stop it.",
+                    false => "",
                 };
                 format!(
                     "{what} of more than {} now costs the lock.{overlap}",

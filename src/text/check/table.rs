@@ -130,8 +130,7 @@ fn note(advice: &Advice, row: &Assessment) -> String {
             ]
         }
         Need::Skew => {
-            let short =
-                "This and the freeze also count a short job, which releases the lock at once.";
+            let short = "A job can be much shorter than its longest work. A late or frozen client then finds the lock free.";
             [short].into_iter().chain(lock.notes_on(Topic::Skew).filter(|_| lock.once)).collect()
         }
         Need::Cut if lock.library().is_some_and(|it| it.vigilance == Vigilance::None) => {

@@ -441,6 +441,12 @@ test("published links work without complaints, with their comparison and their m
   const links = [...source.slice(0, source.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
   expect(links.length).toBeGreaterThan(20);
   for (const link of links) {
+    if (link.includes("ask=lease")) {
+      await page.goto(`./?${link}`);
+      await expect(page.locator("#answer h2"), link).toBeVisible();
+      await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
+      continue;
+    }
     await open(page, link);
     await expect(says(page), link).not.toBeEmpty();
     await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
