@@ -89,7 +89,6 @@ pub enum Reason {
 pub struct Assessment {
     /// Which need it is.
     pub need: Need,
-
     /// With the present settings.
     pub now: Finding,
     /// With the proposed ones.
@@ -114,7 +113,6 @@ pub fn advise(query: &CheckQuery) -> Advice {
         let finding = demand.measure(need, now);
         Assessment {
             need,
-
             now: finding,
             proposed: changed
                 .map(|it| demand.measure(need, it.run()))
@@ -124,9 +122,9 @@ pub fn advise(query: &CheckQuery) -> Advice {
     let needs: Vec<Assessment> =
         Need::ALL.iter().filter(|it| it.applies_to(&now)).map(row).collect();
     let reason = reason(query, &needs, changed.is_some());
-    let guard = (query.guards() != Guards::Work).then(|| Guard {
-        now: evidence::guard(query),
-        proposed: proposed.as_ref().map(evidence::guard),
+    let guard = (query.guards() != Guards::Work).then(|| {
+        let now = evidence::guard(query);
+        Guard { now, proposed: changed.as_ref().map(evidence::guard).or(proposed.map(|_| now)) }
     });
     let trial = match (reason, guard) {
         (Reason::Fails(need), _) => evidence::trial(need, now, demand),
@@ -224,9 +222,9 @@ fn reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason 
 
 /// The settings in which two locks differ, under the names of the second one.
 pub fn changes(from: &Params, to: &Params) -> Vec<Setting> {
-    let keys = [&schema::STORAGE, &schema::MARK]
-        .into_iter()
-        .chain(KEYS.iter().copied().filter(|key| to.settings().iter().any(|it| it.key == *key)));
+    let settings = to.settings();
+    let of_lock = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
+    let keys = [&schema::STORAGE, &schema::MARK].into_iter().chain(of_lock);
     let differs = |it: &Setting| it.value(from) != it.value(to);
     keys.map(|key| Setting::of(key, to)).filter(differs).collect()
 }

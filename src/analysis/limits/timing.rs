@@ -47,7 +47,6 @@ pub fn is_done_once(lock: Params, late: Duration) -> bool {
 pub fn latest_timer(lock: Params) -> Limit {
     let is_once = |late| is_done_once(lock, late);
     let released = lock.hold + (lock.latency + lock.jitter) * 8 + Duration::from_millis(100);
-
     if lock.once && is_once(released) {
         return Limit {
             length: Err(NoLimit::Unbounded),

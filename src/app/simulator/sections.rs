@@ -6,7 +6,6 @@ use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
 use super::live::Live;
-
 use crate::app::lazy::{Chunk, load};
 use crate::app::shared::browser;
 use crate::app::shared::page::{Change, Page};
@@ -82,7 +81,6 @@ fn take_over(page: Page, id: &'static str, chunk: Chunk) {
         let query = page.query.get();
         let is_other = query.params != Params::default();
         // Without their chunk, the links of the answers would replace the run above.
-
         (is_other || chunk != Chunk::ServiceTable) && near.get()
             || chunk == Chunk::Answers && query.view.ask.is_some()
     });

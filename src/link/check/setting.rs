@@ -57,10 +57,13 @@ impl Params {
         all
     }
 
+    /// Whether a key differs from the default of its library or service.
+    pub fn has_changed(&self, key: &Key) -> bool {
+        (key.get)(&usual_lock(self.library, self.service).into()) != (key.get)(&Query::from(*self))
+    }
+
     /// Whether the owner has a key at hand. The form shows these first, and advice changes no others.
     pub fn offers(&self, key: &Key) -> bool {
-        let usual = Query::from(usual_lock(self.library, self.service));
-        let is_changed = (key.get)(&usual) != (key.get)(&Query::from(*self));
         let is_bare = self.library().is_none();
         let is_usual = match key.name {
             // Any program can wait before it releases.
@@ -80,6 +83,7 @@ impl Params {
             | name::NODES => is_bare,
             _ => false,
         };
-        (key.matters)(self) && (self.library_field(key).is_some() || is_usual || is_changed)
+        (key.matters)(self)
+            && (self.library_field(key).is_some() || is_usual || self.has_changed(key))
     }
 }

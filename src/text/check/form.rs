@@ -103,6 +103,11 @@ fn entry(word: impl Into<String>, name: impl Into<String>) -> Choice {
     Choice { word: word.into(), name: name.into() }
 }
 
+/// What a service is called when none of our libraries talks to it.
+pub(super) fn bare_name(service: ServiceKind) -> String {
+    format!("{}, other client", service_name(service))
+}
+
 /// The value of a setting with its unit, as its library has it.
 pub(super) fn written(setting: &Setting, lock: &Params) -> String {
     let (input, query) = (Input::Setting(*setting), CheckQuery::of_lock(*lock));
@@ -230,20 +235,16 @@ impl Input {
 
     /// Whether it is a setting that differs from the default of its lock.
     pub fn is_changed(self, query: &CheckQuery) -> bool {
-        let usual = usual_lock(query.lock.library, query.lock.service);
-        matches!(self, Input::Setting(it) if it.value(&usual) != it.value(&query.lock))
+        matches!(self, Input::Setting(it) if query.lock.has_changed(it.key))
     }
 
     /// What can be chosen. It is empty for a field with text.
     pub fn choices(self, query: &CheckQuery) -> Vec<Choice> {
         match self {
             Input::Lock => {
-                let bare = ServiceKind::ALL.iter().map(|it| {
-                    entry(
-                        [BARE, it.word()].concat(),
-                        format!("{}, other client", service_name(*it)),
-                    )
-                });
+                let bare = ServiceKind::ALL
+                    .iter()
+                    .map(|it| entry([BARE, it.word()].concat(), bare_name(*it)));
                 Library::all().map(|it| entry(it.id.word(), it.name)).chain(bare).collect()
             }
             Input::Workload => query

@@ -1,5 +1,6 @@
 //! From a line of a log, or the name of a tool, to a lock and a symptom.
 
+use super::form::bare_name;
 use super::symptoms::symptom_words;
 use crate::analysis::adviser::Need;
 use crate::library::{Library, LibraryId, SymptomId};
@@ -58,10 +59,7 @@ pub struct Match {
 
 impl Match {
     fn new(lock: Params, symptom: Option<SymptomId>) -> Match {
-        let name = lock.library().map_or_else(
-            || format!("{}, other client", service_name(lock.service)),
-            |it| it.name.into(),
-        );
+        let name = lock.library().map_or_else(|| bare_name(lock.service), |it| it.name.into());
         let label =
             symptom.map_or(name.clone(), |it| format!("{name}: {}", symptom_words(it).title));
         // The form begins with settings with which the commonest cause can happen.

@@ -6,12 +6,11 @@ mod search;
 use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
+use super::sections::check_link;
 use crate::app::shared::browser;
 use crate::app::shared::page::{Change, Page};
 use crate::link::{Inquiry, Params};
 use crate::sim::{Guarantee, Policy};
-
-use super::sections::check_link;
 use search::Search;
 
 /// The questions, of which one can be open.
