@@ -34,12 +34,12 @@ pub static EXERCISES: &[Exercise] = &[
     Exercise {
         title: "Beat the check",
         task: "Now each client checks its lease before it writes, and stops if the lease is over. Lose data anyway, with one freeze.",
-        start: "check=on&obey=on&scenario=custom&faults=pause:A:work~0.25:8",
+        start: "check=on&obey=on&scenario=custom&faults=pause:A:work~0.25:2",
         keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
             "The check and the write are two steps.",
-            "Change when the freeze begins. Open the list that says “at”, and look for a moment after the check.",
+            "Change when the freeze begins. Open the list that says “at”, and look for a moment after the check. The freeze must also outlast the lease.",
         ],
         lesson: "A client can freeze right after any check. No check in the client closes that gap.",
     },
@@ -69,7 +69,7 @@ pub static EXERCISES: &[Exercise] = &[
             "The worst freeze begins just before a renewal. How much of the lease is left then?",
             "Two thirds of the lease must be more than 12\u{a0}s. etcd grants whole seconds.",
         ],
-        lesson: "With renewal after each third, only two thirds of a lease are certain. A longer lease also means a longer wait after a crash.",
+        lesson: "With renewal after each third, a little less than two thirds of a lease is certain: a renewal takes time to arrive. A longer lease also means a longer wait after a crash.",
     },
     Exercise {
         title: "Break the fence",
@@ -126,7 +126,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Two holders with etcd",
-        task: "Now the lock is in etcd. With up to two faults, give A and B a valid lease at the same time.",
+        task: "Now the lock is in etcd. With up to two faults, give A and B a valid lease at the same time. Begin with an attack that works on Redis.",
         start: "scenario=normal",
         keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON)),

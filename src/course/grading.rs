@@ -5,7 +5,7 @@ use crate::analysis::limits::{Limits, worst_freeze};
 use crate::analysis::search::{Search, SearchAnswer};
 use crate::analysis::{Run, explain};
 use crate::link::{Bounds, Params, Query};
-use crate::sim::{Duration, FaultList, Property};
+use crate::sim::{Duration, FaultList, Outcome, Property, ServiceKind};
 use crate::text::limits::ASSUMPTIONS;
 use crate::text::search::{SearchSummary, runs};
 use crate::text::{capital, property_clause, seconds, verdict};
@@ -40,7 +40,7 @@ pub enum Grading {
     Searching {
         /// The goal of the exercise.
         goal: Goal,
-        /// The run that faults are added to.
+        /// The student's run.
         params: Box<Params>,
         /// The search.
         search: Box<Search>,
@@ -55,15 +55,14 @@ impl Grading {
             return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
         }
         let params = answer.params.settled();
-        let search = |params: Params, bounds| Grading::Searching {
+        let search = |base: Params, bounds| Grading::Searching {
             goal,
-            search: Search::new(&params, bounds).into(),
+            search: Search::new(&base, bounds).into(),
             params: params.into(),
         };
         match goal {
             Goal::Break(bounds) if answer.view.impossible => {
-                let faults = FaultList::default();
-                search((Params { faults, ..params.as_custom() }).settled(), bounds)
+                search(without_faults(&params), bounds)
             }
             Goal::Break(bounds) => Grading::Done(of_attack(params, bounds).into()),
             Goal::Defend(bounds) => search(params, bounds),
@@ -120,11 +119,25 @@ fn of_attack(params: Params, Bounds { property, .. }: Bounds) -> Grade {
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
 }
 
+fn without_faults(params: &Params) -> Params {
+    Params { faults: FaultList::default(), ..params.as_custom() }.settled()
+}
+
+/// Whether the faults of a run would do a harm if the lock were a key in a single Redis.
+fn beats_redis(params: &Params, harm: Property) -> bool {
+    harm.is_in(&Outcome::of(Params { service: ServiceKind::Redis, ..*params }.setup()))
+}
+
 fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
     let found = search.findings();
-    let summary = SearchSummary::new(params, &search.bounds(), &found);
     let is_claim = matches!(goal, Goal::Break(_));
+    let base = if is_claim { without_faults(params) } else { *params };
+    let summary = SearchSummary::new(&base, &search.bounds(), &found);
     if found.answer() == SearchAnswer::No {
+        if is_claim && !beats_redis(params, search.bounds().property) {
+            let reason = "A guess does not count. Set up faults that would do it with Redis, and say it again.";
+            return Grade::new(false, "Show your best attempt.", reason.into());
+        }
         let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
         let (tried, property) = (runs(found.runs), property_clause(search.bounds().property));
         let reason = format!("The search tried {tried}. It found none in which {property}.");
@@ -157,7 +170,7 @@ fn of_lease(params: &Params) -> Grade {
     let grade = if !limits.survives(params.pause) {
         let [longest, ..] = limits.rows(params).map(|row| row.answer);
         let reason = format!(
-            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. Its next renewal comes too late. The limit is {longest}."
+            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. The limit is {longest}. That is a little less than two thirds of the lease, since the next renewal still has to reach etcd."
         );
         Grade::new(false, "This run beats your lease.", reason)
     } else if Limits::of(&shorter).survives(params.pause) {

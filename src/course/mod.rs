@@ -5,10 +5,12 @@
 
 mod exercises;
 mod grading;
+mod homework;
 pub mod lesson;
 
 pub use exercises::EXERCISES;
 pub use grading::{Grade, Grading};
+pub use homework::{Submission, submissions};
 
 use crate::link::{Bounds, KEYS, Key, Params, Query, faults, schema};
 use crate::sim::ClientId;
@@ -37,6 +39,7 @@ pub struct Exercise {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Goal {
     /// Cause the harm with faults within the bounds, or rightly say that this is impossible.
+    /// That claim needs an attempt: faults that would cause the harm with a single Redis.
     Break(Bounds),
     /// Choose settings for which a search within the bounds finds nothing.
     Defend(Bounds),

@@ -54,8 +54,10 @@ pub fn victims(times: &FaultTimes) -> Vec<Node> {
 /// The ways to say when a fault begins: at a time, or at a point of a client's job.
 pub fn beginnings(times: &FaultTimes, place: usize) -> Vec<Option<(ClientId, Anchor)>> {
     let client = times.faults().nth(place).map_or(ClientId::A, anchored_to);
-    let checks = times.params().setup().clients[client].checks_lease;
-    let points = Anchor::ALL.iter().filter(|&&anchor| checks || anchor != Anchor::Checked);
+    // The check comes at the instant of the write. It is listed only for a fault that begins there.
+    let is_at_check = |it: &Fault| matches!(it.start, Start::After { anchor: Anchor::Checked, .. });
+    let has_check = times.faults().nth(place).is_some_and(is_at_check);
+    let points = Anchor::ALL.iter().filter(|&&anchor| has_check || anchor != Anchor::Checked);
     [None].into_iter().chain(points.map(|&anchor| Some((client, anchor)))).collect()
 }
 

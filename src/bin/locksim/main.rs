@@ -3,11 +3,12 @@
 #![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
 
 mod check;
+mod grade;
 
 use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -16,7 +17,7 @@ use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use lock_simulator::analysis::limits::{Limit, Limits, Loss};
 use lock_simulator::analysis::search::{Findings, Scope, Search};
-use lock_simulator::course::{Exercise, Grade, Grading};
+
 use lock_simulator::link::check::CheckQuery;
 use lock_simulator::link::{Bounds, Kinds, Query};
 use lock_simulator::picture;
@@ -73,10 +74,13 @@ enum Command {
         #[arg(long, value_enum, default_value_t)]
         format: Format,
     },
-    /// Grade solutions to the exercises. Fails unless every line is solved.
+    /// Grade a class's solutions to the exercises. Fails unless everybody has solved them all.
     Grade {
-        /// A text file with a link on each line. Anything before the link is taken as a name.
+        /// A text or CSV file with links. A name stands before its links, or above them.
         file: PathBuf,
+        /// The numbers of the exercises that count, with commas between. The default is all.
+        #[arg(long, value_delimiter = ',', value_parser = grade::parse_number)]
+        exercises: Vec<u8>,
     },
     /// Add faults to a run, and find the smallest run that goes wrong.
     #[command(after_help = EXAMPLES)]
@@ -141,7 +145,7 @@ fn kinds_help() -> String {
 
 fn main() -> ExitCode {
     let output = match Command::parse() {
-        Command::Grade { file } => return grade(&file),
+        Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
         Command::Check { query, format } => return check::check(&query, format),
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => text_line(&limits(&link.query, format)),
@@ -308,41 +312,6 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
             format!("{json:#}")
         }
     }
-}
-
-fn grade(file: &Path) -> ExitCode {
-    let text = match std::fs::read(file) {
-        Ok(bytes) => String::from_utf8_lossy(&bytes).replace('\u{feff}', ""),
-        Err(error) => {
-            eprintln!("error: cannot read {}: {error}", file.display());
-            return ExitCode::FAILURE;
-        }
-    };
-    // A class hands in the same links many times, and some take a long search.
-    let mut known: BTreeMap<String, Grade> = BTreeMap::new();
-    let mut judge = |link: &str| {
-        let query = parse_link(link)?;
-        let exercise = Exercise::numbered(query.view.exercise)?;
-        let grade =
-            known.entry(query.print()).or_insert_with(|| Grading::new(exercise, &query).finish());
-        let says = format!("exercise {}: {}", query.view.exercise, grade.title);
-        if grade.is_solved { Ok(says) } else { Err(format!("{says} {}", grade.reason)) }
-    };
-    let (mut solved, mut all) = (0, 0);
-    for (number, line) in (1..).zip(text.lines().map(str::trim)).filter(|(_, it)| !it.is_empty()) {
-        let (name, link) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
-        let name = if name.is_empty() { String::new() } else { format!(" ({})", name.trim()) };
-        let result = judge(link);
-        solved += usize::from(result.is_ok());
-        all += 1;
-        let (Ok(says) | Err(says)) = result;
-        // Students wrote this text, and it goes to a terminal.
-        print(text_line(
-            &plain(&format!("line {number}{name}: {says}")).replace(char::is_control, " "),
-        ));
-    }
-    let printed = print(text_line(&format!("{solved} of {all} solved.")));
-    if solved == all && all > 0 { printed } else { ExitCode::FAILURE }
 }
 
 /// The spinner draws on standard error, and only if that is a terminal.

@@ -14,14 +14,14 @@ const FAILOVER: Action[] = [ADD, ["combobox", "Who", "The lock service"], ["comb
 
 const SOLUTIONS: Action[][] = [
   [lasts("8")],
-  [["combobox", "When it begins", "right after A checks its lease"]],
+  [["combobox", "When it begins", "just before A writes"], lasts("8")],
   [ADD, what("has its data held up")],
   [["textbox", "Lease", "19"]],
   [lasts("5.2")],
   [["checkbox", "Clients send their token with reads too"]],
   FAILOVER,
   [ADD, what("cannot reach server 1"), at("0"), ADD, ["combobox", "Who", "Server 2"], what("dies, and forgets its locks"), at("0.1"), lasts("0.1")],
-  [["button", "It cannot be done"]],
+  [...FAILOVER, ["button", "It cannot be done"]],
   FAILOVER,
   [["combobox", "Who", "B"], at("0"), lasts("12")],
   [what("hangs in its work for good")],

@@ -70,24 +70,27 @@ fn each_limit_has_a_witness_and_a_number_or_a_reason() {
 }
 
 #[test]
-fn grading_names_each_bad_line_and_goes_on() {
+fn grading_gives_each_name_a_row_and_says_why_a_link_does_not_count() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
-    let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n";
-    let others = b"\xff\x1b\n\nexercise=77\npause=3\nBob\texercise=1\n";
-    std::fs::write(file, [others, solved.as_bytes()].concat()).expect("it can be written");
+    let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
+    let others =
+        b"\xff\x1b exercise=77\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&obey=on\n";
+    std::fs::write(file, [solved.as_bytes(), others].concat()).expect("it can be written");
     let output = locksim("grade", &[file]);
     let lines: Vec<&str> = text(&output.stdout).lines().collect();
     let starts = [
-        "line 1: There is no key",
-        "line 3: exercise=77 is not possible",
-        "line 4: The link names no exercise.",
-        "line 5 (Bob): exercise 1: Not yet.",
-        "line 6 (Ada L.): exercise 1: Solved.",
-        "1 of 5 solved.",
+        "name    score    solved  missing",
+        "Ada L.  1 of 13  1       2-13",
+        "Bob     1 of 13  2       1,3-13",
+        "",
+        "line 14 (Ada L.): exercise=77 is not possible",
+        "line 15 (Bob): exercise 1: Not yet.",
     ];
     assert_eq!((output.status.code(), lines.len()), (Some(1), starts.len()));
     assert!(lines.iter().zip(starts).all(|(line, start)| line.starts_with(start)), "{lines:#?}");
+
     std::fs::write(file, solved).expect("it can be written");
-    assert!(printed("grade", &[file]).ends_with("1 of 1 solved.\n"));
+    assert!(printed("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
+    assert!(text(&locksim("grade", &[file, "--exercises", "1,14"]).stderr).contains("1 to 13"));
     assert!(text(&locksim("grade", &["nowhere"]).stderr).contains("cannot read nowhere"));
 }

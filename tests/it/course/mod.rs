@@ -1,5 +1,6 @@
 //! The exercises, and the lecture of `docs/teaching.md`.
 
+mod homework;
 mod lesson;
 
 use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
@@ -96,6 +97,24 @@ fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away()
                 "{number}"
             );
         }
+    }
+}
+
+#[test]
+fn a_right_claim_counts_only_with_an_attack_that_would_beat_redis() {
+    for faults in
+        ["", "&scenario=custom&faults=pause:A:work:8", "&scenario=custom&faults=failover:service:3"]
+    {
+        let grade = grade(&format!("exercise=9&impossible=on{faults}"));
+        assert_eq!(grade.title, "Not yet. Show your best attempt.", "{faults}");
+    }
+}
+
+#[test]
+fn another_beginning_alone_does_not_beat_the_check() {
+    let start = EXERCISES[1].start;
+    for anchor in ["acquired", "work", "checked", "write"] {
+        assert!(!grade(&format!("exercise=2&{}", start.replace("work~0.25", anchor))).is_solved);
     }
 }
 
