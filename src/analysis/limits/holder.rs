@@ -75,9 +75,10 @@ impl Holder {
         // Neither fault touches the storage, so a leader's many writes would only add steps.
         if run.workload.keeps_lock() {
             (run.work, run.pause) = (run.profile().finite_lease(), run.profile().finite_lease());
-            // One that checks before each of them sees every lapse of its lease.
-            run.abort_on_lease_loss |= run.setup().clients[A].checks_lease;
         }
+        // A check can meet any lapse of the lease: a leader has many, and jitter can move a single one.
+        let may_check_any_time = run.workload.keeps_lock() || !lock.jitter.is_zero();
+        run.abort_on_lease_loss |= may_check_any_time && run.setup().clients[A].checks_lease;
         let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
         // The only random wait of a holder is the one before it reconnects its session.
         if profile.is_random && has_queue {

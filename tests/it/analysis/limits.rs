@@ -27,6 +27,7 @@ fn locks() -> impl Iterator<Item = Params> {
         "lease=120&renew=off&latency=2420&jitter=3931",
         "workload=leader&lease=1.5&obey=on&again=on&work=3&interval=2.1&deadline=0.35&jitter=250",
         "service=chubby&renew=on&latency=1765.978&jitter=92",
+        "service=consul&renew=on&check=on&latency=1994.765&jitter=979.361&lockdelay=0",
         "lease=2&renew=work&check=on&work=2.553&hold=2&unlock=early&latency=250",
         "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
