@@ -9,8 +9,8 @@ let isTyping = false;
 
 export function showWaiting(query) {
   place.classList.add("waiting");
-  // The static run could give the answer to a question away.
-  if (new URLSearchParams(query).has("quiz")) place.querySelector(".lk").dataset.asking = "";
+  // The static run could give away the answer to a question, or what is behind the veil.
+  if (["quiz", "veil"].some((key) => new URLSearchParams(query).has(key))) place.querySelector(".lk").dataset.asking = "";
   place.querySelector(".cap").textContent = "Loading your run …";
   place.querySelector(".why").textContent = "";
 }
@@ -39,7 +39,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator .tale")) showWaiting();
+    if (target.closest("#simulator :is(.tale, .intro)")) showWaiting();
     const { value, checked } = target;
     queue.push(() => {
       const control = successor(target);

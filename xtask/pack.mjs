@@ -93,9 +93,11 @@ for (const name of PACKS)
 rmSync(join(site, "v1"), { recursive: true });
 write(join(site, "v1"), { ...element, "index.html": FIGURE, "single.html": await figure(program) });
 
-const exercises = text(source("assets/exercises.html"))
+// The file is far from the site. Without the site's address, it can have no links to other pages.
+const withLinks = (html) => (SITE_ADDRESS ? html.replace(/<a href="(\.\/)?/g, `<a href="${SITE_ADDRESS}`) : "");
+const exercises = text(source("assets/generated/exercises.html"))
   .replace("icon.svg", "data:,")
-  .replace(/<a href="\.\/">.*?<\/a>/, (link) => SITE_ADDRESS && link.replace("./", SITE_ADDRESS));
+  .replace(/<nav .*?<\/nav>|<footer .*?<\/footer>/gs, withLinks);
 write(site, { "lock-exercises.html": await inline(exercises, "assets/package/exercises.js", program) });
 
 if (npm) {

@@ -108,8 +108,10 @@ export interface Keys {
   controls?: string | number;
   /** A question that stops the run until it is answered: what is stored, or who has the lock. */
   quiz?: string | number;
-  /** With `search`, the search below the run is open. The old `lease` opens the check with the settings of the run. */
+  /** With `search`, the page searches for a fault that breaks the lock. The old `lease` opens the check with the settings of the run. */
   ask?: string | number;
+  /** Whether the run shows only what client A knows: no other lane, no freeze, and no verdict. */
+  veil?: boolean | "on" | "off";
   /** Whether the run fills the screen, for a lecture. */
   present?: boolean | "on" | "off";
   /** Whether the answer to the exercise is that it cannot be done. */

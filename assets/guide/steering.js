@@ -3,7 +3,6 @@ const figure = $("steered");
 figure.addEventListener("lock-simulator:change", (event) => {
   $("result").value = event.detail.headline;
 });
-
 await customElements.whenDefined("lock-simulator");
 $("play").onclick = () => figure.player.play();
 $("step").onclick = () => figure.player.step();

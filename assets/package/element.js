@@ -10,7 +10,7 @@ const isKey = (name) =>
   !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(name);
 
 // A switch is on if it is just there.
-const read = (name, value) => value || (/^(mark|renew|check|obey|again|dbtime|unlucky|once|recheck|embed|present|impossible|fencing)$/.test(name) ? "on" : "");
+const read = (name, value) => value || (/^(mark|renew|check|obey|again|dbtime|unlucky|once|recheck|embed|veil|present|impossible|fencing)$/.test(name) ? "on" : "");
 
 const make = (name, properties, ...children) => {
   const element = Object.assign(document.createElement(name), properties);

@@ -8,6 +8,12 @@ const root = document.documentElement;
 const place = document.getElementById("simulator");
 const isInElement = "element" in root.dataset || location.hash === "#element";
 
+// In a frame, the page around it has the heading and the landmark.
+if (parent !== window) {
+  document.querySelector("h1").remove();
+  place.parentElement.removeAttribute("role");
+}
+
 const tell = (word, detail) => {
   if (parent !== window) parent.postMessage({ type: `lock-simulator:${word}`, ...detail }, "*");
 };

@@ -16,6 +16,8 @@ pub enum NextStep {
     Remedy(Benefit, Means, Params),
     /// The same run, with a pause that grows until data is lost.
     Grow,
+    /// The same run, with all that A does not know.
+    Unveil,
 }
 
 /// How another run differs from the one before.
@@ -25,18 +27,14 @@ pub enum Variation {
     FirstRun,
     /// It is the next scenario in the list.
     NextScenario,
-    /// A wakes up while its lease is good.
-    WakesInTime,
+
     /// A wakes up after B has got the lock, and before B writes.
     WakesInGap,
     /// etcd takes the place of a service that has forgotten the lock.
     Etcd,
     /// A's session is ended.
     Revoked,
-    /// The lock has no tokens.
-    WithoutTokens,
-    /// A server's clock jumps, and the storage checks nothing.
-    ClockJump,
+
     /// A freezes instead of crashing.
     ComesBack,
     /// A freezes, as in the first run.
@@ -49,9 +47,6 @@ impl NextStep {
         NextStep::Begin(Variation::FirstRun, Params::default())
     }
 }
-
-/// A pause that does no harm with the default lease.
-const SHORT: Duration = Duration::from_secs(3);
 
 /// The next step after a run. Each remedy is run before it is offered.
 pub fn next_step(run: &Run) -> NextStep {
@@ -76,11 +71,6 @@ fn around_the_gap(run: &Run) -> Option<NextStep> {
     {
         return None;
     }
-    let sooner = Params { pause: SHORT, ..*params };
-    let is_harmless = || try_out(sooner).is_some_and(|run| run.losers().is_empty());
-    if !run.refused.is_empty() && params.pause > SHORT && is_harmless() {
-        return Some(NextStep::Begin(Variation::WakesInTime, sooner));
-    }
     gap(run, params).map(|gap| NextStep::Begin(Variation::WakesInGap, gap))
 }
 
@@ -103,17 +93,7 @@ fn after_update(run: &Run) -> NextStep {
         };
     }
     let is_protected = !run.refused.is_empty() || params.scenario == Scenario::Pause && is_checked;
-    if is_protected && params.profile().has_tokens {
-        NextStep::Begin(
-            Variation::WithoutTokens,
-            presets::with_lengths_of(&usual, ServiceKind::Redlock),
-        )
-    } else if is_protected && !jumps {
-        NextStep::Begin(
-            Variation::ClockJump,
-            Params { scenario: Scenario::ClockJump, storage: Policy::Any, ..*params },
-        )
-    } else if is_protected {
+    if is_protected {
         NextStep::first_run()
     } else if a.crashed.is_some() {
         NextStep::Begin(Variation::ComesBack, usual)
@@ -148,6 +128,6 @@ fn gap(run: &Run, params: &Params) -> Option<Params> {
     let tenth = Duration::from_millis(100);
     let pause = Duration::from_millis((next.since(froze) + tenth / 2).as_millis() / 100 * 100);
     let gap = Params { pause, ..*params };
-    let is_new = pause > params.pause;
-    (is_new && try_out(gap).is_some_and(|run| !run.losers().is_empty())).then_some(gap)
+    (pause != params.pause && try_out(gap).is_some_and(|run| !run.losers().is_empty()))
+        .then_some(gap)
 }

@@ -202,14 +202,16 @@ fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
-/// The button is there with the picture, so it cannot wait for runs with very many renewals. The check can.
+/// The button is there with the picture, so it cannot wait for runs with very many steps. The check can.
 fn is_quick_to_advise(run: &Run) -> bool {
     const MOST_RENEWALS: u64 = 1_000;
     const LONGEST_FAULT: Duration = Duration::from_secs(300);
     let setup = run.setup();
     let is_renewed_often = run.params.has_renewals()
         && setup.longest_work() > setup.renewal_interval() * MOST_RENEWALS;
-    !is_renewed_often && setup.faults.iter().all(|it| it.length() <= LONGEST_FAULT)
+    run.trace.outcome.ending != Ending::CutShort
+        && !is_renewed_often
+        && setup.faults.iter().all(|it| it.length() <= LONGEST_FAULT)
 }
 
 /// Whether the lock fails by the way it is used, and not by its lease.

@@ -17,11 +17,11 @@ use super::shared::animation::Animation;
 use super::shared::browser;
 use super::shared::compare::Compare;
 use super::shared::faults::Faults;
-use super::shared::options::{Also, Options};
+use super::shared::log::Log;
+use super::shared::options::Options;
 use super::shared::page::Page;
 use super::shared::share::Share;
-use super::shared::steps::Steps;
-use super::simulator::answers::Answers;
+
 use super::simulator::service_table::ServiceTable;
 
 #[cfg(feature = "split")]
@@ -53,16 +53,14 @@ macro_rules! chunk {
     };
 }
 
-chunk!(steps from run: |page| view! { <Steps page /> });
+chunk!(log from run: |page| view! { <Log page /> });
 chunk!(options from run: |page| view! { <Options page /> });
-chunk!(also from run: |page| view! { <Also page /> });
 chunk!(compare from run: |page| view! { <Compare page /> });
 chunk!(faults from faults: |page| view! { <Faults page /> });
 chunk!(course from faults: |page| view! { <Course page /> });
 chunk!(share from share: |page| view! { <Share page /> });
 chunk!(animation from animation: |page| view! { <Animation page /> });
-chunk!(answers from answers: |page| view! { <Answers page /> });
-chunk!(service_table from answers: |page| view! { <ServiceTable page /> });
+chunk!(service_table from table: |page| view! { <ServiceTable page /> });
 split!(check_page(place: HtmlElement) -> (), from check: show(place, check::CheckPage));
 split!(check_reply(request: String) -> String, from check: check::reply(&request));
 
@@ -92,12 +90,11 @@ fn make<V>(view: impl FnOnce(Page) -> V, page: Page) -> V {
 /// The chunks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Chunk {
-    /// The steps of a run.
-    Steps,
+    /// All steps of a run.
+    Log,
     /// The settings that are rarely changed.
     Options,
-    /// Which of them are changed.
-    Also,
+
     /// Another run below this one.
     Compare,
     /// What goes wrong.
@@ -106,8 +103,7 @@ pub enum Chunk {
     Share,
     /// The encoder for the story as a GIF.
     Animation,
-    /// The questions about many runs.
-    Answers,
+
     /// Every lock in every scenario.
     ServiceTable,
     /// The exercises.
@@ -120,15 +116,13 @@ type Fetched = Pin<Box<dyn Future<Output = bool>>>;
 impl Chunk {
     fn fetch(self, place: HtmlElement, page: Page) -> Fetched {
         match self {
-            Chunk::Steps => Box::pin(async move { steps(place, page).await.is_ok() }),
+            Chunk::Log => Box::pin(async move { log(place, page).await.is_ok() }),
             Chunk::Options => Box::pin(async move { options(place, page).await.is_ok() }),
-            Chunk::Also => Box::pin(async move { also(place, page).await.is_ok() }),
             Chunk::Compare => Box::pin(async move { compare(place, page).await.is_ok() }),
             Chunk::Faults => Box::pin(async move { faults(place, page).await.is_ok() }),
             Chunk::Course => Box::pin(async move { course(place, page).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(place, page).await.is_ok() }),
             Chunk::Animation => Box::pin(async move { animation(place, page).await.is_ok() }),
-            Chunk::Answers => Box::pin(async move { answers(place, page).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(place, page).await.is_ok() })
             }
@@ -142,7 +136,7 @@ pub fn show<V: IntoView + 'static>(place: HtmlElement, view: impl FnOnce() -> V 
         return;
     };
     mount_to(holder.clone().unchecked_into(), view).forget();
-    let pressed = place.query_selector("button[aria-busy]").ok().flatten();
+    let pressed = place.query_selector("[data-id][aria-busy]").ok().flatten();
     place.replace_children_with_node_1(&holder);
     if let Some(button) =
         pressed.and_then(|it| browser::control(&place, &it.get_attribute("data-id")?))

@@ -18,16 +18,15 @@ use leptos::prelude::*;
 use shared::caption::Caption;
 use shared::moments::Moments;
 use shared::page::Page;
-use shared::panels::{Also, FirstSteps};
-use shared::sentence::Sentence;
+
+use shared::sentence::{Premise, Sentence};
 use shared::stage::Stage;
-#[cfg(feature = "ssr")]
-use shared::steps;
+
 use shared::{browser, shortcuts};
 
-use simulator::{Simulator, lesson};
 #[cfg(feature = "ssr")]
-use simulator::{answers, service_table};
+use simulator::service_table;
+use simulator::{Simulator, lesson};
 
 pub(crate) use figure::Figure;
 pub use lazy::work;
@@ -70,15 +69,15 @@ fn Story(page: Page) -> impl IntoView {
     };
     view! {
         <Notices page />
-        <div class=class data-asking=is_asking hidden=move || page.player.now.get().shows_summary>
+        <div class=class data-asking=is_asking data-veiled=page.is_veiled hidden=move || page.player.now.get().shows_summary>
+            {(page.place == Place::Page).then(|| view! { <lesson::Heading page /> <Premise page /> })}
             <Sentence page />
             <Stage page />
             <div class="along">
                 <Moments page />
-                {(page.place == Place::Page).then(|| view! { <lesson::LessonLine page /> })}
+                {(page.place == Place::Page).then(|| view! { <lesson::Point page /> })}
             </div>
             <Caption page />
-            <fieldset disabled=is_asking><Also page /></fieldset>
         </div>
     }
 }
@@ -102,7 +101,9 @@ fn Notices(page: Page) -> impl IntoView {
 /// The rule by which the library would refuse the settings, for as long as they break it.
 #[component]
 fn Refusal(page: Page) -> impl IntoView {
-    let rule = Memo::new(move |_| why_refused(&page.query.get().params.settled()));
+    let rule = Memo::new(move |_| {
+        why_refused(&page.query.get().params.settled()).filter(|_| !page.is_veiled.get())
+    });
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
     }
@@ -111,19 +112,14 @@ fn Refusal(page: Page) -> impl IntoView {
 /// The simulator with its usual run, as HTML for the page before its program runs.
 #[cfg(feature = "ssr")]
 pub(crate) fn first_screen() -> String {
-    let page = Page::new("", Place::Page);
-    let html = view! { <steps::Steps page /> }.to_html();
-    view! { <Simulator query=String::new() first=FirstSteps { html, are_open: true } /> }.to_html()
+    view! { <Simulator query=String::new() /> }.to_html()
 }
 
-/// What stands below the simulator, as HTML, each by the name of its file.
+/// The table of all services, as HTML for the page before its program runs.
 #[cfg(feature = "ssr")]
-pub(crate) fn below_first_screen() -> [(&'static str, String); 2] {
+pub(crate) fn table() -> String {
     let page = Page::new("", Place::Page);
-    [
-        ("answers", view! { <answers::Answers page /> }.to_html()),
-        ("table", view! { <service_table::ServiceTable page /> }.to_html()),
-    ]
+    view! { <service_table::ServiceTable page /> }.to_html()
 }
 
 /// Puts the simulator in the place of the picture of it, as a figure where the page is one.
@@ -151,8 +147,7 @@ pub fn mount() {
         place.set_text_content(None);
         return mount_to(place.unchecked_into(), move || view! { <Figure query /> }).forget();
     }
-    let html = find(".steps > div:last-child").map(|steps| steps.inner_html()).unwrap_or_default();
-    let first = FirstSteps { html, are_open: find(".steps:not([hidden])").is_some() };
+
     place.set_text_content(None);
-    mount_to(place.unchecked_into(), move || view! { <Simulator query first /> }).forget();
+    mount_to(place.unchecked_into(), move || view! { <Simulator query /> }).forget();
 }

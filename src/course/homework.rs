@@ -3,7 +3,7 @@
 //! Students paste their links into e-mails, forms and chats. So a link can stand anywhere in a line:
 //! between words, in quotes or brackets, in HTML or in a field of a CSV file.
 
-use crate::link::Query;
+use crate::link::{Notice, Query};
 
 /// What every answer has in its query.
 const KEY: &str = "exercise=";
@@ -21,17 +21,16 @@ pub struct Submission {
 
 /// All answers in a text, in order.
 ///
-/// A line without a link is a name if it begins a paragraph. So a student can write one name above
-/// many links, and remarks between them.
+/// A name stands before its links, or on a line of its own above them. Remarks and labels such as
+/// "Exercise 3" are no names.
 pub fn submissions(text: &str) -> Vec<Submission> {
-    let (mut found, mut student, mut begins_paragraph) = (Vec::new(), String::new(), true);
+    let (mut found, mut student) = (Vec::new(), String::new());
     for (number, line) in (1..).zip(text.replace("&amp;", "&").lines()) {
         let links = links(line);
         let before = links.first().map_or(line, |(start, _)| &line[..*start]);
-        if let Some(name) = name(before).filter(|_| begins_paragraph || !links.is_empty()) {
+        if let Some(name) = name(before) {
             student = name;
         }
-        begins_paragraph = line.trim().is_empty();
         let submission = |(_, query)| Submission {
             line: number,
             student: student.clone(),
@@ -59,7 +58,9 @@ fn links(line: &str) -> Vec<(usize, &str)> {
         let start = page.rfind([',', ';']).map_or(word, |comma| word + comma + 1);
         let after = &line[key + KEY.len()..];
         let after = &after[..after.find(|letter| !is_in_address(letter)).unwrap_or(after.len())];
-        let next = after.find(KEY).and_then(|next| after[..next].rfind([',', ';']));
+        // The next link begins before its question mark, since its query can have commas too.
+        let next = after.find(KEY).map(|next| after[..next].find('?').unwrap_or(next));
+        let next = next.and_then(|next| after[..next].rfind([',', ';']));
         rest = key + KEY.len() + next.unwrap_or(after.len());
         links.push((start, &line[query.unwrap_or(start)..rest]));
     }
@@ -70,8 +71,9 @@ fn links(line: &str) -> Vec<(usize, &str)> {
 fn answer(text: &str) -> Result<Query, String> {
     let read = |text: &str| {
         let (query, notices) = Query::parse(text.trim_end_matches(['.', ',', ';', ':', '?']));
-        let mistakes: Vec<String> =
-            notices.iter().filter(|it| it.is_mistake()).map(|it| it.mistake()).collect();
+        // Chats and mail programs add keys of their own.
+        let counts = |it: &&Notice| it.is_mistake() && !matches!(it, Notice::Unknown { .. });
+        let mistakes: Vec<String> = notices.iter().filter(counts).map(|it| it.mistake()).collect();
         if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join(" ")) }
     };
     let last_value = text.rfind('=').unwrap_or_default();
@@ -80,15 +82,41 @@ fn answer(text: &str) -> Result<Query, String> {
     read(text).or_else(|mistakes| shorter.next().ok_or(mistakes))
 }
 
-/// The name in the text before a link: its first field, without a label such as "Exercise 3".
+/// The name in the text before a link, or in a line without one.
 fn name(text: &str) -> Option<String> {
-    let text = text.trim_start();
-    let field = match text.strip_prefix('"') {
-        Some(quoted) => quoted.split('"').next(),
-        None => text.split([',', ';', ':', '\t', '<', '[', '(', '"']).next(),
+    let text = text.trim_matches(' ').trim_end_matches('"').trim_end_matches(' ');
+    if text.ends_with([',', ';', '\t']) {
+        return fields(text).find(|field| !is_label(field) && !is_time(field)).map(String::from);
+    }
+    let text = ["Name:", "From:"].iter().find_map(|it| text.strip_prefix(it)).unwrap_or(text);
+    let text = text.split([':', '<', '[', '(', '"']).next()?.trim().trim_end_matches([' ', '-']);
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let is_small = |word: &str| word.starts_with(char::is_lowercase);
+    let is_remark = match words[..] {
+        [first, .., last] => words.len() > 4 || is_small(first) || is_small(last),
+        _ => false,
     };
-    let is_label =
-        |word: &&str| !word.contains(char::is_alphabetic) || word.eq_ignore_ascii_case("exercise");
-    let words: Vec<&str> = field?.split_whitespace().filter(|word| !is_label(word)).collect();
-    (!words.is_empty()).then(|| words.join(" "))
+    (!is_remark && !is_label(text) && !text.ends_with(['!', '?'])).then(|| words.join(" "))
+}
+
+/// The fields of a row of a CSV file, without their quotes.
+fn fields(row: &str) -> impl Iterator<Item = &str> {
+    let mut is_quoted = false;
+    let ends_field = move |letter: char| {
+        is_quoted ^= letter == '"';
+        !is_quoted && ",;\t".contains(letter)
+    };
+    row.split(ends_field).map(|field| field.trim_matches([' ', '"']))
+}
+
+/// Whether a text only numbers or announces a link. A longer number is that of a student.
+fn is_label(text: &str) -> bool {
+    const WORDS: [&str; 7] = ["", "ex", "exercise", "task", "link", "answer", "solution"];
+    let word = text.trim_matches(|letter: char| !letter.is_alphabetic()).to_lowercase();
+    WORDS.contains(&word.as_str()) && text.matches(char::is_numeric).count() <= 2
+}
+
+/// Whether a field is a date or a time, as in the first column of a form's export.
+fn is_time(field: &str) -> bool {
+    field.starts_with(char::is_numeric) && field.matches(['/', '-', ':', '.']).count() >= 2
 }

@@ -1,59 +1,100 @@
-//! The lesson: the runs to which the next button leads from the first one, and what each teaches.
+//! The lesson: where a run stands in the [`CHAPTERS`], and what comes before and after it.
 
-use crate::link::{Params, Query};
+use super::chapters::{CHAPTERS, NUMBERED};
+use crate::analysis::Run;
+use crate::link::Query;
 
-/// One run of the lesson.
+/// One idea, with the runs that show it. The next button, the slides, the article and the notes for
+/// a lecture all follow the list of chapters.
+pub struct Chapter {
+    /// The anchor of its section in the article.
+    pub id: &'static str,
+    /// Its idea, as a sentence without a full stop.
+    pub title: &'static str,
+    /// Its runs, in order. There is at least one, and no two stops of the lesson have the same.
+    pub stops: &'static [Stop],
+    /// Which of them stands beside its section, from 0.
+    pub figure: usize,
+    /// The text of its section, as HTML. It is empty in the browser, where the page has it already.
+    pub section: &'static str,
+}
+
+/// One run of a chapter.
 pub struct Stop {
+    /// The words on the button that leads here: a question or a result, and what changes.
+    pub button: [&'static str; 2],
     /// Its query.
     pub link: &'static str,
-    /// What it teaches, in one line.
+    /// What it teaches, in a sentence or two.
     pub point: &'static str,
 }
 
-const fn stop(link: &'static str, point: &'static str) -> Stop {
-    Stop { link, point }
-}
-
-/// The stops, in order. A test checks that [`next_step`](crate::analysis::next_step()) leads from each to the following.
-pub const STOPS: [Stop; 9] = [
-    stop("", "Any client can freeze, for example in a long garbage collection."),
-    stop("storage=fencing", "The storage can refuse a client whose turn is over."),
-    stop("storage=fencing&pause=3", "Both lines stay if B reads after A has saved."),
-    stop("storage=fencing&pause=5.2", "A is told “saved”, and its line still gets lost."),
-    stop(
-        "storage=fencing&mark=on&pause=5.2",
-        "This time A is told “refused”, so it can add its line again.",
-    ),
-    stop("service=redlock", "More servers do not help against a freeze. Redlock has no tokens."),
-    stop(
-        "service=redlock&storage=conditional",
-        "The storage can refuse a write if the file has changed since the read.",
-    ),
-    stop(
-        "service=redlock&scenario=clock-jump",
-        "A clock that jumps ends A’s lease early. A still counts on it.",
-    ),
-    stop(
-        "service=redlock&scenario=clock-jump&storage=conditional",
-        "Versions protect the data. The lock only makes retries rare.",
-    ),
-];
-
-/// What to remember after the last stop: a claim, and its reason.
-pub const TAKEAWAYS: [(&str, &str); 3] = [
-    ("A lease can end without its holder knowing.", "A frozen client wakes up and carries on."),
-    ("A write from an old read loses data.", "It replaces lines that its client never saw."),
-    ("The storage has to check.", "Use versions, or fencing tokens on both reads and writes."),
-];
-
 impl Stop {
-    /// The settings of its run.
-    pub fn params(&self) -> Params {
-        Query::parse(self.link).0.params
+    /// What its link says.
+    pub fn query(&self) -> Query {
+        Query::parse(self.link).0
     }
 }
 
-/// The index of a run in [`STOPS`], if it is part of the lesson.
-pub fn position(params: &Params) -> Option<usize> {
-    STOPS.iter().position(|stop| stop.params() == *params)
+impl Chapter {
+    /// The runs of its stops. Their pictures share one scale.
+    pub fn runs(&self) -> Vec<Run> {
+        self.stops.iter().map(|stop| Run::of(stop.query().params)).collect()
+    }
+}
+
+/// A stop of the lesson. The default is the first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Position {
+    chapter: usize,
+    stop: usize,
+}
+
+impl Position {
+    /// All stops, in order.
+    pub fn all() -> impl Iterator<Item = Position> {
+        let stops = |(chapter, it): (usize, &Chapter)| {
+            (0..it.stops.len()).map(move |stop| Position { chapter, stop })
+        };
+        CHAPTERS.iter().enumerate().flat_map(stops)
+    }
+
+    /// The first stop of each chapter.
+    pub fn beginnings() -> impl Iterator<Item = Position> {
+        Position::all().filter(|it| it.stop == 0)
+    }
+
+    /// The stop that a link shows, if it shows one.
+    pub fn of(query: &Query) -> Option<Position> {
+        let shown = |query: &Query| (query.params.settled(), query.view.is_veiled());
+        let wanted = shown(query);
+        Position::all().find(|it| shown(&it.stop().query()) == wanted)
+    }
+
+    /// The chapter that it is in.
+    pub fn chapter(self) -> &'static Chapter {
+        &CHAPTERS[self.chapter]
+    }
+
+    /// Its run and its words.
+    pub fn stop(self) -> &'static Stop {
+        &self.chapter().stops[self.stop]
+    }
+
+    /// The number of its chapter, from 1. The chapters after the summary have none.
+    pub fn number(self) -> Option<usize> {
+        (self.chapter < NUMBERED).then_some(self.chapter + 1)
+    }
+
+    /// The stop after it. `None`: the summary comes next.
+    pub fn next(self) -> Option<Position> {
+        let next = Position::all().skip_while(|it| *it != self).nth(1)?;
+        (next.chapter == self.chapter || next.number().is_some()).then_some(next)
+    }
+
+    /// The stop before it. A chapter after the summary comes after the last one with a number.
+    pub fn previous(self) -> Option<Position> {
+        let before = Position::all().take_while(|it| *it != self);
+        before.filter(|it| it.chapter == self.chapter || it.number().is_some()).last()
+    }
 }

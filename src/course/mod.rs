@@ -1,16 +1,19 @@
-//! Exercises: break this lock, or mend it.
+//! The lesson, and the exercises: break this lock, or mend it.
 //!
 //! An [`Exercise`] is data. An answer is a link, and a [`Grading`] judges it by running it. No
 //! solution is stored, so every valid one counts.
 
+mod chapters;
 mod exercises;
 mod grading;
 mod homework;
-pub mod lesson;
+mod lesson;
 
+pub use chapters::{CHAPTERS, NUMBERED, TAKEAWAYS};
 pub use exercises::EXERCISES;
 pub use grading::{Grade, Grading};
 pub use homework::{Submission, submissions};
+pub use lesson::{Chapter, Position, Stop};
 
 use crate::link::{Bounds, KEYS, Key, Params, Query, faults, schema};
 use crate::sim::ClientId;

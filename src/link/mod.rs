@@ -13,6 +13,7 @@ mod inquiry;
 mod lengths;
 mod library;
 mod notice;
+mod options;
 mod params;
 pub mod presets;
 mod quiz;
@@ -35,6 +36,7 @@ pub use lengths::parse_seconds;
 pub use lengths::{FIRST_IN_MINUTES, in_units};
 pub use library::{BrokenRule, Snippet};
 pub use notice::Notice;
+pub use options::{changed_options, options};
 pub use params::Params;
 pub use quiz::{Quiz, Subject};
 pub use schema::controls::{Controls, PARTS, names as control_names};
@@ -89,6 +91,8 @@ pub struct View {
     pub quiz: Option<Quiz>,
     /// What is asked about many runs like this one.
     pub ask: Option<Ask>,
+    /// Whether the reader asks to see only what A knows; see [`View::is_veiled`].
+    pub veil: bool,
     /// Whether the run fills the screen, for a lecture.
     pub present: bool,
     /// The number of the exercise that the run answers, from 1. Zero: none.
@@ -98,6 +102,11 @@ pub struct View {
 }
 
 impl View {
+    /// Whether only what A knows is shown. A question and an exercise are about the whole run.
+    pub fn is_veiled(self) -> bool {
+        self.veil && self.quiz.is_none() && self.exercise == 0
+    }
+
     /// The same view on the whole page: without the quiz and the settings of an embedded figure.
     pub fn whole(self) -> View {
         View { embed: false, controls: Controls::default(), quiz: None, ..self }
@@ -124,6 +133,7 @@ impl Default for Query {
             controls: Controls::default(),
             quiz: None,
             ask: None,
+            veil: false,
             present: false,
             exercise: 0,
             impossible: false,

@@ -1,100 +1,179 @@
-//! The list of scenarios, in a group for each workload, and the values that tell each story.
+//! The values that come with a service, a workload, a scenario or a library, and that leave with it.
 
-use super::Query;
 use super::choices::Scenario;
 use super::params::Params;
-use super::schema::KEYS;
+use super::schema::{self, KEYS, Key};
+use super::{Query, Value, defaults, options};
+use crate::library::LibraryId;
 use crate::sim::{Duration, ServiceKind, WorkloadKind};
 
-/// An entry of the list.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Entry {
-    /// Its group.
-    pub workload: WorkloadKind,
-    /// What happens.
-    pub scenario: Scenario,
+/// A choice that a reader makes.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "one choice at a time, and never stored")]
+pub enum Pick {
+    /// A lock service, with its usual workload.
+    Service(ServiceKind),
+    /// A workload, with the scenario that shows its typical harm.
+    Workload(WorkloadKind),
+    /// A scenario of the same workload.
+    Scenario(Scenario),
+    /// A value for any other key of the run.
+    Value(&'static Key, Value),
 }
 
-impl Entry {
-    /// The entry of a run.
-    pub fn of(params: &Params) -> Entry {
-        Entry { workload: params.workload, scenario: params.scenario }
-    }
+/// A series of choices. It remembers what the reader has set, since a run does not tell: a choice
+/// can bring the same value, or rule it out for a while.
+#[derive(Default)]
+pub struct Picker {
+    typed: Vec<(&'static Key, Value)>,
+    /// The run after the last choice.
+    last: Option<Query>,
+}
 
-    /// The entries of a group. The present run is always among them.
-    pub fn group(workload: WorkloadKind, present: Entry) -> impl Iterator<Item = Entry> {
-        let is_extra =
-            present.workload == workload && !Scenario::of(workload).contains(&present.scenario);
-        Entry::listed(workload).chain(is_extra.then_some(present))
-    }
-
-    fn listed(workload: WorkloadKind) -> impl Iterator<Item = Entry> {
-        Scenario::of(workload).iter().map(move |&scenario| Entry { workload, scenario })
-    }
-
-    /// Its value in the list: `crash`, `cron:crash`.
-    pub fn word(self) -> String {
-        match self.workload {
-            WorkloadKind::Update => self.scenario.word().into(),
-            WorkloadKind::Cron | WorkloadKind::Leader => {
-                [self.workload.word(), self.scenario.word()].join(":")
-            }
+impl Picker {
+    /// The run after a choice. A value stays for good if the reader has set it. One from a link or
+    /// a button stays while it makes a difference, but an option only with its workload. All others
+    /// are those of the choice.
+    pub fn pick(&mut self, params: &Params, pick: Pick) -> Params {
+        let (before, last) = (Query::from(*params), self.last);
+        self.typed
+            .retain(|(key, _)| last.is_some_and(|last| (key.get)(&last) == (key.get)(&before)));
+        if let Pick::Value(key, value) = pick {
+            self.typed.retain(|(other, _)| *other != key);
+            self.typed.push((key, value));
         }
+        let preset = picked(params, pick);
+        let stays = |key: &Key| preset.workload == params.workload || options().all(|it| it != key);
+        let inherited = own_values(params).filter(|(key, _)| stays(key));
+        let after = with_values(preset, params, inherited.chain(self.typed.iter().copied()));
+
+        let is_typed = |key: &Key| self.typed.iter().any(|(typed, _)| *typed == key);
+        // An exercise keeps a length in a key that its scenario does not use.
+        let was_idle =
+            |key: &Key| !(key.matters)(params) && (key.get)(&before) == (key.get)(&after.into());
+        let after = without_idle(after, |key| is_typed(key) || was_idle(key));
+        self.last = Some(after.into());
+        after
+    }
+}
+
+/// A run without the values that make no difference to it, unless they are to be kept. They would be
+/// in its link, and nowhere on the page.
+fn without_idle(params: Params, is_kept: impl Fn(&Key) -> bool) -> Params {
+    let (mut query, defaults) = (Query::from(params), defaults(params.library));
+    let settled = params.settled();
+    for key in KEYS.iter().filter(|key| !(key.matters)(&settled) && !is_kept(key)) {
+        (key.set)(&mut query, (key.get)(&defaults));
+    }
+    query.params
+}
+
+/// What a run is about. Each has values that tell its story.
+#[derive(Clone, Copy)]
+struct Preset {
+    library: Option<LibraryId>,
+    service: ServiceKind,
+    workload: WorkloadKind,
+    scenario: Scenario,
+}
+
+impl Preset {
+    fn of(params: &Params) -> Preset {
+        let Params { service, workload, scenario, .. } = *params;
+        Preset { library: params.library().map(|it| it.id), service, workload, scenario }
     }
 
-    /// Reads what [`Entry::word`] writes.
-    pub fn from_word(word: &str) -> Option<Entry> {
-        let (workload, scenario) =
-            word.split_once(':').unwrap_or((WorkloadKind::Update.word(), word));
-        Some(Entry {
-            workload: WorkloadKind::from_word(workload)?,
-            scenario: Scenario::from_word(scenario)?,
-        })
-    }
-
-    /// Switches a run to this entry and its values. Values that the reader has changed stay.
-    pub fn apply(self, params: &Params) -> Params {
-        self.apply_with(params, params.service)
-    }
-
-    fn apply_with(self, params: &Params, service: ServiceKind) -> Params {
-        let (old, new) = (Entry::of(params).values(params.service), self.values(service));
-        let mut query = Query::from(*params);
-        for key in KEYS {
-            if (key.get)(&query) == (key.get)(&old) {
-                (key.set)(&mut query, (key.get)(&new));
-            }
+    /// Its run, if the reader has set nothing.
+    fn params(self) -> Params {
+        let Preset { library, service, workload, scenario } = self;
+        if let Some(library) = library {
+            return Params { workload, scenario, ..library.params() };
         }
-        let mut params =
-            Params { service, workload: self.workload, scenario: self.scenario, ..query.params };
-        params.resolve_conflicts();
-        params
+        Params { service, workload, scenario, ..self.lengths() }
     }
 
-    fn values(self, service: ServiceKind) -> Query {
+    fn lengths(self) -> Params {
         const VALUES: [(WorkloadKind, Scenario, &str); 4] = [
             (WorkloadKind::Cron, Scenario::Late, "pause=2&lease=30"),
             (WorkloadKind::Cron, Scenario::Crash, "every=10m&lease=24h"),
             (WorkloadKind::Cron, Scenario::Hang, "renew=on&lease=30"),
             (WorkloadKind::Leader, Scenario::Outage, "lease=15&deadline=2"),
         ];
-        let found = VALUES.iter().find(|(workload, scenario, _)| {
-            (*workload, *scenario) == (self.workload, self.scenario)
-        });
-        let usual = usual(service);
+        let usual = usual(self.service);
         if self.scenario == Scenario::Outage && usual.profile().is_timed_by_waiters() {
             // client-go's own deadline tells this story.
-            return Params { pause: Duration::from_secs(14), ..usual }.into();
+            return Params { pause: Duration::from_secs(14), ..usual };
         }
-        found.map_or(usual.into(), |(.., link)| Query::parse(link).0)
+        let found = VALUES.iter().find(|it| (it.0, it.1) == (self.workload, self.scenario));
+        found.map_or(usual, |(.., link)| Query::parse(link).0.params)
     }
 }
 
-/// The run of the next entry in the list, with the same service.
+/// The preset after a choice. A library belongs to its service and its workload.
+fn picked(params: &Params, pick: Pick) -> Preset {
+    let preset = Preset::of(params);
+    match pick {
+        Pick::Value(..) => preset,
+        Pick::Scenario(scenario) => Preset { scenario, ..preset },
+        Pick::Workload(workload) => {
+            let scenario = match workload {
+                WorkloadKind::Update => Scenario::Pause,
+                WorkloadKind::Cron => Scenario::Late,
+                WorkloadKind::Leader => Scenario::Outage,
+            };
+            Preset { library: None, workload, scenario, ..preset }
+        }
+        Pick::Service(service) => {
+            // A workload and a scenario that the reader has chosen stay.
+            let [old, new] = [params.service, service].map(usual);
+            let has_usual_workload = params.workload == old.workload;
+            let keeps_workload = new.workload == WorkloadKind::default() && !has_usual_workload;
+            let has_usual_scenario = has_usual_workload && params.scenario == old.scenario;
+            Preset {
+                library: None,
+                service,
+                workload: if keeps_workload { params.workload } else { new.workload },
+                scenario: if has_usual_scenario { new.scenario } else { params.scenario },
+            }
+        }
+    }
+}
+
+/// The values of a run that did not come with its preset. The faults belong to their scenario.
+fn own_values(params: &Params) -> impl Iterator<Item = (&'static Key, Value)> + use<> {
+    let (run, preset) = (Query::from(*params), Query::from(Preset::of(params).params()));
+    let is_own = move |key: &&Key| {
+        let is_unset = !(key.matters)(&run.params) && (key.get)(&run) == key.default();
+        let is_of_scenario = [&schema::FAULTS, &schema::JOB].contains(key);
+        key.is_of_run() && !is_of_scenario && !is_unset && (key.get)(&run) != (key.get)(&preset)
+    };
+    KEYS.iter().copied().filter(is_own).map(move |key| (key, (key.get)(&run)))
+}
+
+/// The run of a preset with some values. A custom run keeps the faults that it had `before`.
+fn with_values(
+    preset: Preset,
+    before: &Params,
+    values: impl Iterator<Item = (&'static Key, Value)>,
+) -> Params {
+    let mut query = Query::from(preset.params());
+    values.for_each(|(key, value)| (key.set)(&mut query, value));
+    if preset.scenario == Scenario::Custom {
+        (query.params.faults, query.params.job) = (before.faults, before.job);
+    }
+    query.params.resolve_conflicts();
+    query.params
+}
+
+/// The run of the next scenario that is offered, with the same service.
 pub fn following(params: &Params) -> Option<Params> {
-    let all = WorkloadKind::ALL.iter().flat_map(|&workload| Entry::listed(workload));
-    let next = all.skip_while(|entry| *entry != Entry::of(params)).nth(1)?;
-    Some(next.apply_with(&Params::default(), params.service))
+    let of =
+        |&workload: &WorkloadKind| Scenario::of(workload).iter().map(move |&it| (workload, it));
+    let all = WorkloadKind::ALL.iter().flat_map(of);
+    let (workload, scenario) =
+        all.skip_while(|it| *it != (params.workload, params.scenario)).nth(1)?;
+    let preset = Preset { library: None, service: params.service, workload, scenario };
+    Some(without_idle(preset.params().settled(), |_| false))
 }
 
 /// The usual workload and values of a service.
@@ -113,19 +192,7 @@ pub(super) fn usual(service: ServiceKind) -> Params {
     Params { service, ..Query::parse(link).0.params }
 }
 
-/// Switches a run to a service, with its usual workload and values. A scenario and values that the
-/// reader has chosen stay.
-pub fn with_service(params: &Params, service: ServiceKind) -> Params {
-    let [old, new] = [params.service, service].map(|it| Entry::of(&usual(it)));
-    let keeps_workload = new.workload == WorkloadKind::default() && params.workload != old.workload;
-    let entry = Entry {
-        workload: if keeps_workload { params.workload } else { new.workload },
-        scenario: if Entry::of(params) == old { new.scenario } else { params.scenario },
-    };
-    entry.apply_with(params, service)
-}
-
-/// The same, but workload and scenario always stay.
+/// Switches a run to a service and its usual values. Workload, scenario and the run's own values stay.
 pub fn with_lengths_of(params: &Params, service: ServiceKind) -> Params {
-    Entry::of(params).apply_with(params, service)
+    with_values(Preset { library: None, service, ..Preset::of(params) }, params, own_values(params))
 }

@@ -64,7 +64,7 @@ impl Key {
     }
 
     /// Whether the page has a control for it. `job` and `starts` have none. Links set them, and
-    /// changes to the faults set `job`. The list of scenarios sets `workload`.
+    /// changes to the faults set `job`. `workload` is chosen with its scenario.
     pub fn has_control(&self) -> bool {
         self.is_of_run() && ![JOB.name, STARTS.name, WORKLOAD.name].contains(&self.name)
     }
@@ -257,8 +257,11 @@ keys! {
         "A question that stops the run until it is answered: what is stored, or who has the lock.",
         always, view.quiz, Value::Quiz, Value::quiz;
     ASK "ask": Kind::Ask,
-        "With `search`, the search below the run is open. The old `lease` opens the check with the settings of the run.",
+        "With `search`, the page searches for a fault that breaks the lock. The old `lease` opens the check with the settings of the run.",
         always, view.ask, Value::Ask, Value::ask;
+    VEIL "veil": Kind::Switch,
+        "Whether the run shows only what client A knows: no other lane, no freeze, and no verdict.",
+        always, view.veil, Value::Switch, Value::switch;
     PRESENT "present": Kind::Switch, "Whether the run fills the screen, for a lecture.",
         always, view.present, Value::Switch, Value::switch;
     IMPOSSIBLE "impossible": Kind::Switch, "Whether the answer to the exercise is that it cannot be done.",

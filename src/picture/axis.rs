@@ -6,9 +6,8 @@ use crate::sim::Time;
 
 /// The width of a tear, in pixels. This is a place where time is cut out.
 const TEAR: f64 = 14.0;
-/// The least width of a stretch that was shortened, in pixels, so that the things at its ends stay
-/// apart.
-const LEAST_STRETCH: f64 = 46.0;
+/// How much of a shortened stretch stands after its tear, in pixels.
+const AFTER_TEAR: f64 = 14.0;
 /// How much longer than its shortened length a stretch must be to be torn.
 const WORTH_TEARING: f64 = 1.6;
 
@@ -36,27 +35,23 @@ fn seconds(at: Time) -> f64 {
 }
 
 impl TimeAxis {
-    /// An axis for one run or several, on which the shortest turn with the lock can still be seen.
+    /// An axis for one run or several, on which the shortest turn with the lock can still be seen. It
+    /// reaches the end of the first lease too, unless that would take a tear.
     pub fn new(runs: &[&Run], width: f64) -> TimeAxis {
         let end = runs.iter().map(|run| seconds(run.end)).fold(0.0, f64::max);
-        let tail = (width * 0.12).max((width * 0.18).min(106.0));
-        let room = width - tail;
-        let clients = runs.iter().flat_map(|run| run.tries().zip(std::iter::repeat(run.end)));
-        let shortest = clients.filter_map(|(client, end)| {
-            client.got.map(|got| seconds(client.done.min(end)) - seconds(got))
-        });
-        let shortest = shortest.fold(9.0, f64::min).max(0.4);
-        let needed = if width < 500.0 { 10.0 } else { 14.0 } / shortest;
-        // The order of a read and a write can decide the run, so their arrows must stand apart.
-        let race = runs.iter().filter_map(|run| run.closest_race()).min();
-        let apart = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
-        let needed = race.map_or(needed, |race| apart(race).max(needed));
-        // A scheduled job has a name in its bar, and nothing to show between two periods.
-        let is_scheduled = runs.iter().any(|run| !run.jobs.is_empty());
-        let (needed, least_stretch) = match is_scheduled {
-            true => (width * 0.07 / shortest, LEAST_STRETCH * 0.6),
-            false => (needed, LEAST_STRETCH),
-        };
+        let leases = runs.iter().filter_map(|run| run.unused_lease());
+        // The room for a last speech bubble is not needed after a lease.
+        let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
+        let scale = room(width) / lease;
+        match scale >= least_scale(runs, width) {
+            true => TimeAxis::with_tears(&[], scale, width),
+            false => TimeAxis::fitted(runs, end, width),
+        }
+    }
+
+    /// An axis up to `end` seconds, with as few tears as it takes.
+    fn fitted(runs: &[&Run], end: f64, width: f64) -> TimeAxis {
+        let (room, needed) = (room(width), least_scale(runs, width));
         if room / end >= needed {
             return TimeAxis::with_tears(&[], room / end, width);
         }
@@ -73,11 +68,13 @@ impl TimeAxis {
             if !long.is_empty() {
                 let torn: f64 = long.iter().map(|(from, to)| to - from - length).sum();
                 let wider = (room - TEAR * long.len() as f64) / (end - torn);
-                if length * wider < least_stretch {
+                let shows_turns = scale >= scale_for_turns(runs, width);
+                if length * wider < least_stretch(runs, long.len() == 1 || shows_turns) {
                     break;
                 }
-                let half = length / 2.0;
-                tears = long.iter().map(|(from, to)| (from + half, to - half)).collect();
+                // A tear comes late in its stretch, so that the words of a bar have room before it.
+                let after = (length / 2.0).min(AFTER_TEAR / wider);
+                tears = long.iter().map(|(from, to)| (from + length - after, to - after)).collect();
                 scale = wider;
             }
             length *= 0.88;
@@ -107,6 +104,13 @@ impl TimeAxis {
             .map(|piece| (piece.from, piece.to))
             .collect();
         TimeAxis::with_tears(&tears, self.scale / by, self.width)
+    }
+
+    /// The axis of the next frame, if a pointer drags something to its right edge or beyond. The
+    /// further, the faster it grows. `x` is in pixels from its beginning.
+    pub fn grown_for(&self, x: f64) -> Option<TimeAxis> {
+        let past = x - self.width + 6.0;
+        (past > 0.0).then(|| self.zoomed_out(1.0 + (0.004 + past / 5_000.0).min(0.012)))
     }
 
     /// Its width, in pixels.
@@ -156,6 +160,48 @@ impl TimeAxis {
         let time = |at: f64| Time::from_micros((at * 1e6).round() as u64);
         let whole = self.pieces.iter().filter(|piece| !piece.is_torn);
         whole.map(move |piece| (time(piece.from), time(piece.to)))
+    }
+}
+
+/// How much of a width is left for a run, in pixels. The rest is for what is said at its end.
+fn room(width: f64) -> f64 {
+    width - (width * 0.12).max((width * 0.18).min(106.0))
+}
+
+fn are_scheduled(runs: &[&Run]) -> bool {
+    runs.iter().any(|run| !run.jobs.is_empty())
+}
+
+/// How many pixels a second needs for the shortest turn with the lock to be seen.
+fn scale_for_turns(runs: &[&Run], width: f64) -> f64 {
+    let clients = runs.iter().flat_map(|run| run.tries().zip(std::iter::repeat(run.end)));
+    let lengths = clients.filter_map(|(client, end)| {
+        client.got.map(|got| seconds(client.done.min(end)) - seconds(got))
+    });
+    let shortest = lengths.fold(9.0, f64::min).max(0.4);
+    // A scheduled job has a name in its bar.
+    if are_scheduled(runs) {
+        return width * 0.07 / shortest;
+    }
+    (if width < 500.0 { 10.0 } else { 14.0 }) / shortest
+}
+
+/// How many pixels a second needs for all details of some runs.
+fn least_scale(runs: &[&Run], width: f64) -> f64 {
+    let needed = scale_for_turns(runs, width);
+    // The order of a read and a write can decide the run, so their arrows must stand apart.
+    let race = runs.iter().filter_map(|run| run.closest_race()).min();
+    let apart = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
+    race.map_or(needed, |race| apart(race).max(needed))
+}
+
+/// The least width of a shortened stretch, in pixels. The things at its ends have to stay apart, and
+/// its words need room, if that can be spared. Between two periods of a job there are no words.
+fn least_stretch(runs: &[&Run], can_spare_room: bool) -> f64 {
+    match (are_scheduled(runs), can_spare_room) {
+        (true, _) => 28.0,
+        (false, true) => 96.0,
+        (false, false) => 46.0,
     }
 }
 

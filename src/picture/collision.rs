@@ -2,14 +2,12 @@
 
 use super::metrics::width;
 
-/// How much it matters that words do not cover something.
+/// What has taken a part of a picture. Words keep off both kinds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Weight {
-    /// Never: words and marks.
+    /// Words and marks.
     Solid,
-    /// Rather not: a place at which time is torn.
-    Tear,
-    /// If there is another place: a line.
+    /// An arrow or a tear. A mark may stand on it.
     Line,
 }
 
@@ -55,9 +53,6 @@ pub struct Wish {
     pub lead: f64,
     /// The distance from other things, to the left and to the right.
     pub margin: f64,
-    /// What the words must not cover. Each entry is tried only if there is no place for the one
-    /// before.
-    pub keeps_off: &'static [Weight],
 }
 
 /// A place that was found.
@@ -69,8 +64,6 @@ pub struct Placed {
     pub width: f64,
     /// The words that have room there.
     pub words: String,
-    /// Whether they cover a line or a tear.
-    pub is_over: bool,
 }
 
 impl FreeSpace {
@@ -101,14 +94,9 @@ impl FreeSpace {
                 Near::Beside(end, _) if end - width > wish.from => end - width,
                 Near::Beside(_, start) => start,
             };
-            for &weight in wish.keeps_off {
-                let Some(x) = self.nearest(near, width, (top, bottom), weight, wish) else {
-                    continue;
-                };
-                let area = (x, top, x + width, bottom);
-                let is_over = !self.is_free(area, Weight::Line);
-                self.take(area, Weight::Solid);
-                return Some(Placed { x, width, words: words.clone(), is_over });
+            if let Some(x) = self.nearest(near, width, (top, bottom), wish) {
+                self.take((x, top, x + width, bottom), Weight::Solid);
+                return Some(Placed { x, width, words: words.clone() });
             }
         }
         None
@@ -120,14 +108,10 @@ impl FreeSpace {
         near: f64,
         width: f64,
         (top, bottom): (f64, f64),
-        weight: Weight,
         wish: &Wish,
     ) -> Option<f64> {
         let margin = wish.margin;
-        let beside = self
-            .taken
-            .iter()
-            .filter(|&&((_, t, _, b), other)| other <= weight && top < b && bottom > t);
+        let beside = self.taken.iter().filter(|&&((_, t, _, b), _)| top < b && bottom > t);
         let beside = beside.flat_map(|&((left, _, right, _), _)| {
             [right + margin + 0.1, left - width - margin - 0.1]
         });
@@ -135,7 +119,7 @@ impl FreeSpace {
             x >= wish.from - 0.01
                 && x + width <= wish.to + 0.01
                 && (x - near).abs() <= wish.far
-                && self.is_free((x - margin, top, x + width + margin, bottom), weight)
+                && self.is_free((x - margin, top, x + width + margin, bottom), Weight::Line)
         };
         [near, wish.from, wish.to - width]
             .into_iter()
@@ -159,7 +143,6 @@ mod tests {
         is_bold: false,
         lead: 0.0,
         margin: 3.0,
-        keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
     };
 
     fn place(room: &mut FreeSpace, wordings: &[&str]) -> Option<Placed> {
@@ -185,14 +168,13 @@ mod tests {
     }
 
     #[test]
-    fn words_cover_a_line_only_where_there_is_no_other_place() {
+    fn words_stand_beside_a_line_or_nowhere() {
         let mut room = FreeSpace::default();
         room.take((20.0, 0.0, 22.0, 40.0), Weight::Line);
-        assert!(!place(&mut room, &["beside"]).expect("there is room").is_over);
-        let mut room = FreeSpace::default();
+        assert!(place(&mut room, &["beside"]).expect("there is room").x > 22.0);
         for x in 0..20 {
             room.take((f64::from(x) * 10.0, 0.0, f64::from(x) * 10.0 + 1.0, 40.0), Weight::Line);
         }
-        assert!(place(&mut room, &["over"]).expect("there is room").is_over);
+        assert_eq!(place(&mut room, &["over"]), None);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::metrics::width;
 use super::palette::Ink;
-use super::question::Question;
+
 use super::scene::{Scene, Shown};
 use super::shape::{Look, Shape, Text};
 use super::timeline::Picture;
@@ -23,14 +23,11 @@ const FRAME: u16 = 80;
 /// How long the verdict is shown, in milliseconds.
 const VERDICT: u16 = 3_000;
 
-/// The picture of a run alone. With a quiz, it stops at the question.
+/// The picture of a run, below the sentence that says what it is. With a quiz, it stops at the question.
 pub fn plain(scene: &Scene, quiz: Option<Quiz>) -> Picture {
-    let run = match quiz {
-        Some(quiz) => scene.asked(&Question::new(&scene.run, quiz), WIDTH, &scene.axis(WIDTH)),
-        None => scene.still(WIDTH),
-    };
-    let shapes = run.shapes.iter().map(|shape| shape.moved((MARGIN, MARGIN))).collect();
-    on_paper(shapes, run.height + 2.0 * MARGIN, run)
+    let run = scene.still_or_asked(quiz, WIDTH);
+    let column = TextColumn::below(scene, &run);
+    on_paper(column.shapes, column.y, run)
 }
 
 /// The story as pictures of one size, each with its time in milliseconds. The verdict comes first,

@@ -8,10 +8,10 @@ use super::timeline::{Form, Handle, Picture, View, draw, handles, has_same_clien
 use crate::analysis::next_step::NextStep;
 use crate::analysis::run::Interval;
 use crate::analysis::{Run, explain, losses, next_step};
-use crate::link::Params;
 use crate::link::schema::PAUSE;
+use crate::link::{Params, Query, Quiz};
 use crate::sim::{Duration, Time};
-use crate::text::{Verdict, shortest_loss, verdict};
+use crate::text::{Verdict, shortest_loss, veiled_verdict, verdict};
 
 /// A run, its story and its end.
 pub struct Scene {
@@ -96,8 +96,25 @@ impl Scene {
         }
     }
 
+    /// A run with only what A knows of it. Nothing in it is made from the rest.
+    pub fn veiled(params: Params) -> Scene {
+        let run = Run::of(params).veiled();
+        Scene {
+            story: Story::new(&run),
+            verdict: veiled_verdict(&run),
+            next: NextStep::Unveil,
+            losses: Vec::new(),
+            run,
+            other: None,
+            place: Place::Page,
+        }
+    }
+
     /// The scene of a link, with the run that it is compared with.
-    pub fn of(query: &crate::link::Query, place: Place) -> Scene {
+    pub fn of(query: &Query, place: Place) -> Scene {
+        if query.view.is_veiled() {
+            return Scene { place, ..Scene::veiled(query.params) };
+        }
         let other = query.other().map(|other| Run::of(other.params.settled()));
         Scene { other, place, ..Scene::new(query.params.settled(), None) }
     }
@@ -119,8 +136,23 @@ impl Scene {
 
     /// The axis of the picture on a page, while nothing is pulled.
     pub fn axis(&self, width: f64) -> TimeAxis {
-        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.other).collect();
+        self.axis_with(&[], width)
+    }
+
+    /// The same, on one scale with other runs.
+    pub fn axis_with(&self, peers: &[Run], width: f64) -> TimeAxis {
+        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.other).chain(peers).collect();
         axis(&runs, width, self.form(width))
+    }
+
+    /// Whether the picture should keep the scale of an earlier run. It does if only the lease or
+    /// the pause is another, unless this run would become too small.
+    pub fn keeps_scale_of(&self, earlier: &Run) -> bool {
+        let Params { lease, pause, .. } = self.run.params;
+        let length = |run: &Run| run.end.since(Time::ZERO);
+        !self.run.is_veiled
+            && self.run.params == Params { lease, pause, ..earlier.params }
+            && length(earlier) <= length(&self.run) * 4
     }
 
     /// The picture on a page, at a moment of the story or at rest.
@@ -145,6 +177,14 @@ impl Scene {
         let (axis, other) = (Some(&axis), self.other.as_ref());
         let still = View::still(width, self.form(width));
         draw(&self.run, &View { axis, other, ..still })
+    }
+
+    /// The whole run, or with a quiz the picture for its question.
+    pub fn still_or_asked(&self, quiz: Option<Quiz>, width: f64) -> Picture {
+        match quiz {
+            Some(quiz) => self.asked(&Question::new(&self.run, quiz), width, &self.axis(width)),
+            None => self.still(width),
+        }
     }
 
     /// The picture for a question, without anything that tells the answer.

@@ -1,16 +1,18 @@
-//! The article. It is written by hand, apart from its figures and cases.
+//! The article: a section for each chapter of the lesson, each with its figure.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use askama::Template;
 
-use super::incidents::INCIDENTS;
+use super::incidents::{INCIDENTS, Incident};
+use crate::course::Position;
 use crate::link::Query;
 use crate::picture::{Place, Scene, image};
 
-/// The cases that the article itself shows.
-const SHOWN: [&str; 3] = ["etcd#11457", "ShedLock#1502", "redisson#5698"];
+/// The cases that the article itself shows: the system, and the label of the report.
+const SHOWN: [(&str, &str); 3] =
+    [("etcd", "etcd#11457"), ("ShedLock", "ShedLock#1502"), ("Redisson", "redisson#5698")];
 
 /// The width of the figures' pictures, in pixels.
 const WIDTH: f64 = 480.0;
@@ -19,6 +21,12 @@ const WIDTH: f64 = 480.0;
 #[template(path = "article.html")]
 pub struct Article<'a> {
     pub figures: &'a Figures,
+}
+
+fn cases() -> impl Iterator<Item = (&'static str, &'static Incident)> {
+    let find =
+        |(system, label)| Some((system, INCIDENTS.iter().find(|it| it.reference.label == label)?));
+    SHOWN.into_iter().filter_map(find)
 }
 
 /// The pictures that templates have asked for, by the names of their files.
@@ -36,10 +44,7 @@ pub struct Figure {
 
 impl Figures {
     pub fn of(&self, query: &'static str) -> Figure {
-        let scene = Scene {
-            place: Place::Beside,
-            ..Scene::new(Query::parse(query).0.params.settled(), None)
-        };
+        let scene = Scene::of(&Query::parse(query).0, Place::Beside);
         let name = if query.is_empty() {
             "usual".into()
         } else {

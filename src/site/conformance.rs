@@ -8,8 +8,8 @@ use crate::analysis::table::{best_check, rows};
 use crate::conformance::clients::Case;
 use crate::conformance::{CellResult, LengthResult, Results, Tally};
 use crate::link::{Params, Query, Scenario};
-use crate::sim::{Policy, ServiceKind, WorkloadKind};
-use crate::text::{list, policy_name, program_name, scenario_name, service_name};
+use crate::sim::{OutcomeClass, Policy, ServiceKind, WorkloadKind};
+use crate::text::{class_name, list, policy_name, program_name, scenario_name, service_name};
 use clients::ClientRuns;
 
 #[derive(Template)]
@@ -135,6 +135,16 @@ fn merged<'a>(all: impl Iterator<Item = &'a LengthResult>) -> Vec<LengthResult> 
         }
     }
     lengths
+}
+
+/// A recorded text, with each class of runs called as the table calls it.
+fn in_table_words(text: &str) -> String {
+    let rename = |word: &str| {
+        let (bare, end) = word.split_at(word.trim_end_matches([' ', ',', ';', '.']).len());
+        let class = OutcomeClass::ALL.into_iter().find(|class| class.word() == bare);
+        [class.map_or(bare, |it| class_name(it)), end].concat()
+    };
+    text.split_inclusive(' ').map(rename).collect()
 }
 
 /// From one length to another, or the only one.

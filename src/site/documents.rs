@@ -5,7 +5,10 @@ use std::{fs, io};
 
 use super::guide::example;
 use super::reference::{attributes, events, keys};
+use crate::course::Position;
+use crate::link::{Query, View};
 use crate::picture::embed::Host;
+use crate::picture::{Place, Scene};
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///
@@ -34,6 +37,23 @@ pub fn documents(root: &Path) -> io::Result<Vec<(String, String)>> {
     Ok(vec![
         fill("README.md", &[("element", snippet(Host::Html))])?,
         fill("docs/embedding.md", &embedding)?,
+        fill("docs/teaching.md", &[("chapters", lecture())])?,
         fill("docs/links.md", &[("keys", keys().markdown())])?,
     ])
+}
+
+/// The notes for a lecture: a row for each stop of the lesson.
+fn lecture() -> String {
+    let row = |position: Position| {
+        let (stop, chapter) = (position.stop(), position.chapter());
+        let number = position.number().map(|it| format!("{it}. ")).unwrap_or_default();
+        let is_first = Position::beginnings().any(|it| it == position);
+        let title = if is_first { number + chapter.title } else { String::new() };
+        let query = stop.query();
+        let slide = Query { view: View { present: true, ..query.view }, ..query };
+        let end = Scene::of(&slide, Place::Page).verdict.title.replace('\u{a0}', " ");
+        format!("| {title} | `?{}` | {} | {end} |\n", slide.print(), stop.point)
+    };
+    let head = "| chapter | link | what to say | it ends with |\n| --- | --- | --- | --- |\n";
+    [head.into()].into_iter().chain(Position::all().map(row)).collect()
 }

@@ -46,6 +46,11 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_steering_example_has_no_blank_line_at_which_markdown_would_end_it() {
+        assert!(![STEERED, STEERING].concat().contains("\n\n"));
+    }
+
+    #[test]
     fn every_place_in_the_guide_is_filled() {
         assert!(!guide().contains("<code></code>"));
     }

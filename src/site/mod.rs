@@ -7,6 +7,7 @@ mod article;
 mod conformance;
 mod contract;
 mod documents;
+mod frame;
 mod guide;
 mod incidents;
 mod presets;
@@ -48,12 +49,19 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let pages = [
         ("article", render(&article::Article { figures: &figures })),
         ("first-screen", Owner::new().with(app::first_screen)),
+        ("table", Owner::new().with(app::table)),
+        ("header", render(&frame::header("./"))),
+        ("footer", render(&frame::Footer { has_colours: true })),
+        ("check", render(&frame::Check)),
+        ("exercises", render(&frame::Exercises)),
+        ("404", render(&frame::NotFound)),
         ("conformance", conformance(&results, &cases)),
         ("tried", tried(&results, &cases)),
         ("incidents", render(&symptoms::Symptoms { record: &cases, figures: &figures })),
         ("embedding", guide()),
     ];
-    let assets = (pages.into_iter().chain(Owner::new().with(app::below_first_screen)))
+    let assets = pages
+        .into_iter()
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::Types.to_string())])

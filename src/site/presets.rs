@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use crate::analysis::table::cells;
 use crate::app::Figure;
 use crate::link::{Params, Query, Quiz, Subject};
+use crate::picture::{Place, Scene, svg};
 use crate::sim::Policy;
 
 /// Each service in each scenario, also with fencing tokens if it has them. The names are those that
@@ -29,12 +30,23 @@ pub fn presets() -> BTreeMap<String, Query> {
 /// The figure of each preset, without a question and with each one, as file names and HTML.
 pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, mut preset)| {
-        [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).map(move |question| {
+        [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
             preset.view.quiz = question.map(|subject| Quiz { subject, at: None });
             let html = Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html());
-            (format!("{name}.{}.html", question.map_or("none", Subject::word)), html)
+            let question = question.map_or("none", Subject::word);
+            [
+                (format!("{name}.{question}.html"), html),
+                (format!("{name}-slide.{question}.html"), slide(&preset)),
+            ]
         })
     })
+}
+
+/// The picture of a figure that fills a slide. `assets/v1/still.js` gives it its label.
+fn slide(preset: &Query) -> String {
+    const WIDTH: f64 = 1_256.0;
+    let scene = Scene::of(preset, Place::Embedded);
+    svg(&scene.still_or_asked(preset.view.quiz, WIDTH), "")
 }
 
 #[cfg(test)]

@@ -2,7 +2,8 @@
 
 use super::check::{action, length_name};
 use super::names::{list, policy_name, workload_name};
-use super::phrases::{happens, number, seconds};
+use super::phrases::seconds;
+use super::sentence::happens;
 use crate::analysis::next_step::{Benefit, Changed, Means, NextStep, Variation};
 
 use crate::link::{Key, Params, schema};
@@ -25,32 +26,26 @@ pub fn button(step: &NextStep) -> Button {
             Button { says: benefit(*it), how: means(*how, params) }
         }
         NextStep::Grow => Button { says: "How long may A freeze?".into(), how: String::new() },
+        NextStep::Unveil => {
+            Button { says: "Lift the veil".into(), how: "see what really happened".into() }
+        }
     }
 }
 
 fn variation(variation: Variation, params: &Params) -> Button {
     let button = |says: &str, how: &str| Button { says: says.into(), how: how.into() };
-    let (after, setup) = (format!("after {}", seconds(params.pause)), params.setup());
+    let after = format!("after {}", seconds(params.pause));
     match variation {
         Variation::FirstRun => button("Begin again", "with etcd, A freezes"),
         Variation::NextScenario => button(
             &format!("What if {}?", happens(params.scenario, params)),
             &workload_name(params.workload).to_lowercase(),
         ),
-        Variation::WakesInTime => button("What if A wakes up in time?", &after),
-        Variation::WakesInGap => button("And just after its lease?", &after),
+
+        Variation::WakesInGap => button("What if A is only a little late?", &after),
         Variation::Etcd => button("And with etcd?", "it remembers the lock"),
         Variation::Revoked => button("What if A’s session is ended?", "A is not told"),
-        Variation::WithoutTokens => button("What if a lock has no tokens?", "Redlock, A freezes"),
-        Variation::ClockJump if setup.servers() > 1 => {
-            let [some, all] =
-                [setup.profile().majority(), setup.servers()].map(|it| number(it.into()));
-            let how = format!("A reaches only {some} of {all}, and nothing is checked");
-            button("What if one server’s clock jumps?", &how)
-        }
-        Variation::ClockJump => {
-            button("What if the server’s clock jumps?", "the storage checks nothing")
-        }
+
         Variation::ComesBack => button("What if A comes back?", ""),
         Variation::Freezes => button("What if A freezes?", ""),
     }

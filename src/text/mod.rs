@@ -19,25 +19,29 @@ mod names;
 mod phrases;
 pub mod quiz;
 pub mod search;
+mod sentence;
 mod services;
 pub mod settings;
 mod status;
 mod verdict;
 
-pub use button::button;
+pub use button::{Button, button};
 pub use facts::{facts, property_clause};
 pub use faults::{fault_choice, fault_names, message_name};
 pub use log::{Line, log, log_text};
 pub use moments::{Voice, intro, plain_turns, say, sending};
 pub use names::{
     actor_name, capital, check_word, class_meaning, class_name, clients, clock, exact, instant,
-    list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name, server_name,
-    service_name, stored_name, unbroken, why_unavailable, workload_name,
+    keep_units, list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name,
+    server_name, service_name, stored_name, unbroken, why_unavailable, workload_name,
 };
 pub use phrases::{
-    about, before_length, besides_work, carried, check, granted, happens, implied, is_on_lease,
-    lines, never_get_the_lock, number, owners, seconds, sentence, then, times, workload_clause,
+    about, carried, check, lines, never_get_the_lock, number, owners, seconds, times,
+};
+pub use sentence::{
+    after_scenario, before_length, besides_work, circumstances, granted, happens, is_on_lease,
+    premise, scenario_choice, sentence, then, workload_clause,
 };
 pub use services::service_words;
 pub use status::status;
-pub use verdict::{Verdict, shortest_loss, verdict};
+pub use verdict::{Verdict, shortest_loss, veiled_verdict, verdict};

@@ -181,6 +181,25 @@ pub fn unbroken(length: &str) -> String {
     words.chunks(2).map(|pair| pair.join("\u{a0}")).collect::<Vec<String>>().join(" ")
 }
 
+/// Puts a space at which no line breaks between each number and its unit, s or ms.
+pub fn keep_units(text: &str) -> String {
+    let mut kept = String::new();
+    for (index, part) in text.split(' ').enumerate() {
+        let figure = kept.ends_with(|last: char| last.is_ascii_digit());
+        let unit = ["s", "ms"].iter().any(|unit| {
+            let rest = part.strip_prefix(unit);
+            rest.is_some_and(|rest| !rest.starts_with(|next: char| next.is_alphanumeric()))
+        });
+        match index {
+            0 => {}
+            _ if figure && unit => kept.push('\u{a0}'),
+            _ => kept.push(' '),
+        }
+        kept += part;
+    }
+    kept
+}
+
 /// An instant with its units, as the time since the run began.
 pub fn instant(at: Time) -> String {
     exact(at.since(Time::ZERO))
@@ -231,7 +250,13 @@ pub fn check_word(policy: Policy) -> &'static str {
 #[cfg(test)]
 mod tests {
     use crate::sim::Time;
-    use crate::text::names::{clock, list};
+    use crate::text::names::{clock, keep_units, list};
+
+    #[test]
+    fn a_number_and_its_unit_stay_in_one_line() {
+        let kept = keep_units("for 5 s, 4,948 ms after 3 steps of 2 s</p>");
+        assert_eq!(kept, "for 5\u{a0}s, 4,948\u{a0}ms after 3 steps of 2\u{a0}s</p>");
+    }
 
     #[test]
     fn a_list_is_joined_as_in_speech() {

@@ -1,13 +1,9 @@
 //! Words that the picture and the story share, such as rounded lengths of time.
 
-use super::names::{clients, exact, list, receiver_name, service_name, unbroken};
+use super::names::{clients, exact, list, unbroken};
 use crate::analysis::Run;
-use crate::link::schema::{LAG, PAUSE};
-use crate::link::{FIRST_IN_MINUTES, JobOfA, Params, Renewal, Scenario};
-use crate::sim::{
-    ClientId, Duration, Extent, Fault, FaultKind, OutageForm, Policy, Setup, Target, WorkloadKind,
-    Write,
-};
+use crate::link::FIRST_IN_MINUTES;
+use crate::sim::{ClientId, Duration, Policy, Setup, Write};
 
 /// A length with its unit: two decimals below ten seconds, one above.
 pub fn seconds(length: Duration) -> String {
@@ -86,104 +82,6 @@ pub fn carried(write: &Write, setup: &Setup) -> String {
     }
 }
 
-/// What happens, as a part of the sentence.
-pub fn happens(scenario: Scenario, params: &Params) -> String {
-    match scenario {
-        Scenario::Normal => "nothing fails",
-        Scenario::Pause => "A freezes",
-        Scenario::CheckPause => "A looks at its lease, then freezes",
-        Scenario::Overrun => "A works",
-        Scenario::Delay => "A’s write is delayed",
-        Scenario::Crash => "A crashes",
-        Scenario::Partition => {
-            return format!("A is cut off from {}", service_name(params.service));
-        }
-        Scenario::ClockJump => "a clock jumps ahead",
-        Scenario::Failover => "the lock server fails",
-        Scenario::Outage => {
-            let does = match params.down {
-                OutageForm::Hang => "is down",
-                OutageForm::Refuse => "refuses requests",
-                OutageForm::Forget => "restarts, and is down",
-            };
-            return format!("{} {does}", service_name(params.service));
-        }
-        Scenario::Hang => "A hangs",
-        Scenario::Stop => "A is shut down",
-        Scenario::Revoke => "A’s lock is taken away",
-        Scenario::Late => "B’s timer is late",
-        Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
-        Scenario::Custom => return own_faults(params),
-    }
-    .into()
-}
-
-fn own_faults(params: &Params) -> String {
-    match params.faults.as_ref() {
-        [
-            Fault {
-                kind: FaultKind::Pause,
-                target: Target::Client(client),
-                extent: Extent::For(length),
-                ..
-            },
-        ] => {
-            format!("{client} freezes for {}", seconds(*length))
-        }
-        [Fault { kind: FaultKind::Crash, target: Target::Client(client), .. }] => {
-            format!("only {client} crashes")
-        }
-        [_] => "one fault happens".into(),
-        many => format!("{} faults happen", number(many.len())),
-    }
-}
-
-/// The faults of a custom run whose sentence begins with A's work. It follows the length.
-pub fn besides_work(params: &Params) -> String {
-    match params.faults.as_ref() {
-        _ if params.scenario != Scenario::Custom || !params.is_pause_work() => String::new(),
-        [] => String::new(),
-        [
-            Fault {
-                kind: FaultKind::Pause,
-                target: Target::Client(ClientId::A),
-                extent: Extent::For(length),
-                ..
-            },
-        ] => {
-            format!(" and freezes for {}", seconds(*length))
-        }
-        _ => format!(" and {}", own_faults(params)),
-    }
-}
-
-/// The same after "A has a lease of 5 s", in few words.
-pub fn then(scenario: Scenario, params: &Params) -> String {
-    let then = match scenario {
-        Scenario::Normal => ", and does its work",
-        Scenario::Pause => ", and freezes",
-        Scenario::CheckPause => ". It looks at that, then freezes",
-        Scenario::Overrun => ", and works",
-        Scenario::Delay => ", but its write is delayed",
-        Scenario::Crash => ", and crashes",
-        Scenario::Partition => ", and is cut off",
-        Scenario::ClockJump => ", but a clock jumps",
-        Scenario::Failover => ", but the server fails",
-        Scenario::Outage => ", but the service is down",
-        Scenario::Hang => ", and hangs",
-        Scenario::Stop => ", and is shut down",
-        Scenario::Revoke => ", but its lock is taken away",
-        Scenario::Late => ", and B’s timer is late",
-        Scenario::Custom => return [", but ", &happens(scenario, params)].concat(),
-    };
-    then.into()
-}
-
-/// The word between what happens and its length, with spaces.
-pub fn before_length(params: &Params) -> &'static str {
-    if params.scenario == Scenario::Late { " by " } else { " for " }
-}
-
 /// How often something happens: "once", "twice", "three times".
 pub fn times(count: usize) -> String {
     match count {
@@ -191,81 +89,6 @@ pub fn times(count: usize) -> String {
         2 => "twice".into(),
         _ => format!("{} times", number(count)),
     }
-}
-
-/// What the clients do, unless it is one update. For a scheduled job, its period follows.
-pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
-    match workload {
-        WorkloadKind::Update => None,
-        WorkloadKind::Cron => Some("a job is due every "),
-        WorkloadKind::Leader => Some("one client leads"),
-    }
-}
-
-/// Whether what happens is a length of A’s that readers compare with the lease. Only then one
-/// sentence has both: "A freezes for 8 s on a lease of 5 s".
-pub fn is_on_lease(params: &Params) -> bool {
-    let is_of_others = matches!(params.scenario, Scenario::Outage | Scenario::Late);
-    params.profile().expires() && (PAUSE.matters)(params) && !is_of_others
-}
-
-/// The lease that the service grants, in brackets after a space, if it is not the one asked for.
-pub fn granted(params: &Params) -> String {
-    let (profile, service) = (params.profile(), service_name(params.service));
-    match !profile.has_lease() || profile.granted_lease == params.lease {
-        true => String::new(),
-        false => format!(" ({service} makes it {})", seconds(profile.granted_lease)),
-    }
-}
-
-/// What a scenario changes besides its fault, and what no control shows of A’s job. Each sentence
-/// begins with a space.
-pub fn implied(params: &Params) -> String {
-    let (custom, setup) = (params.as_custom(), params.setup());
-    let must_renew = params.renewal() == Renewal::Off && params.has_renewals();
-    let job = match (custom.job, params.scenario == Scenario::Custom, must_renew) {
-        (JobOfA::Renews, false, true) => " A works for as long, and tries to renew.",
-        (JobOfA::Renews, false, false) => " A works for as long.",
-        (JobOfA::Renews, true, true) => " A renews its lease.",
-        (JobOfA::Checks, true, _) => " A looks at its lease before it writes.",
-        (JobOfA::Renews | JobOfA::Checks | JobOfA::Works | JobOfA::Same, ..) => "",
-    };
-    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at the write.".into());
-    let lag = (custom.lag != params.lag && (LAG.matters)(params))
-        .then(|| format!(" The replica is {} behind.", seconds(custom.lag)));
-    let cuts = setup.faults.iter().filter(|it| matches!(it.target, Target::Connection(_, Some(_))));
-    let (cuts, all) = (cuts.count(), usize::from(setup.servers()));
-    let reach = (cuts > 0 && params.scenario != Scenario::Custom)
-        .then(|| format!(" A reaches only {} of {} servers.", number(all - cuts), number(all)));
-    [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
-}
-
-/// A run in a few sentences, as they stand above its picture.
-pub fn sentence(run: &Run) -> String {
-    let params = &run.params;
-    let (service, what) = (service_name(params.service), happens(params.scenario, params));
-    let length = match (PAUSE.matters)(params) {
-        true => {
-            format!("{}{}{}", before_length(params), seconds(params.pause), besides_work(params))
-        }
-        false => String::new(),
-    };
-    let lease = match (params.profile().has_lease(), params.lease.finite().map(seconds)) {
-        (false, _) => String::new(),
-        (true, None) => ". The lock never expires".into(),
-        (true, Some(lease)) if is_on_lease(params) => format!(" on a lease of {lease}"),
-        (true, Some(lease)) => format!(". The lease is {lease}"),
-    };
-    let every = if params.workload.is_scheduled() { seconds(params.every) } else { String::new() };
-    let workload =
-        workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
-    format!(
-        "With {service}, {workload}{what}{length}{lease}{}. The {} {}.{}",
-        granted(params),
-        receiver_name(params.workload),
-        check(params.storage),
-        implied(params)
-    )
 }
 
 #[cfg(test)]

@@ -3,11 +3,10 @@
 use super::facts::property_clause;
 use super::faults::{Tense, fault_clause, fault_names};
 use super::names::{exact, grouped, instant, policy_name, service_name};
-use crate::analysis::search::{Counterexample, Findings, Obstacle, Scope, SearchAnswer, base};
+use super::phrases::number;
+use crate::analysis::search::{Counterexample, Findings, Obstacle, Scope, SearchAnswer};
 use crate::link::{Bounds, Kinds, Params, ranges};
-use crate::sim::{
-    Anchor, Duration, Extent, Fault, FaultKind, Start, TargetKind, Trial, WorkloadKind,
-};
+use crate::sim::{Anchor, Duration, Extent, Fault, FaultKind, Start, TargetKind, Trial};
 
 /// What came of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,35 +70,6 @@ impl SearchSummary {
                 SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
             bad: findings.bad_run(),
-        }
-    }
-}
-
-/// Whether a run can lose data, or send an e-mail twice, in one or two sentences.
-pub fn in_plain_words(params: &Params, findings: &Findings) -> String {
-    let base = base(params);
-    let added: Vec<&Fault> = added(&base, findings).collect();
-    let harms = match params.workload {
-        WorkloadKind::Update | WorkloadKind::Leader => "loses data",
-        WorkloadKind::Cron => "sends an e-mail twice",
-    };
-    match (findings.answer(), added.as_slice()) {
-        (SearchAnswer::Yes, []) => format!("It {harms} without an added fault."),
-        (SearchAnswer::Incomplete, _) => format!(
-            "The search could not try every run. One of the others may be a run that {harms}."
-        ),
-        (SearchAnswer::Yes, faults) => {
-            let faults: Vec<String> = faults.iter().map(|fault| fault_told(fault, &base)).collect();
-            format!("This is enough: {}.", faults.join("; "))
-        }
-        (SearchAnswer::No, _) => format!(
-            "We tried {} ways to add one fault. None of them {harms}. We did not try lost \
-             messages, wrong clocks of clients, an old server that lives on, outages, hangs, \
-             shutdowns, or a lock that is taken away.",
-            grouped(findings.runs)
-        ),
-        (SearchAnswer::NothingAdded, _) => {
-            "No fault could be added to this run, so nothing was searched.".into()
         }
     }
 }
@@ -266,14 +236,18 @@ pub fn answer_word(answer: SearchAnswer) -> &'static str {
     }
 }
 
-/// What the usual search asks.
-pub fn search_question(workload: WorkloadKind) -> &'static str {
-    match workload {
-        WorkloadKind::Update | WorkloadKind::Leader => {
-            "Does a search of common faults find lost data?"
-        }
-        WorkloadKind::Cron => "Does a search of common faults find a duplicate?",
-    }
+/// How far a search goes, in one line. [`bounds_in_words`] has all of it.
+pub fn bounds_in_short(scope: &Scope) -> String {
+    let Bounds { max_faults, kinds, property } = scope.bounds();
+    let count = |count: usize, noun: &str| {
+        format!("{} {noun}{}", number(count), if count == 1 { "" } else { "s" })
+    };
+    format!(
+        "It tries at most {}, of {}, at any step, until {}.",
+        count(max_faults.into(), "fault"),
+        count(kinds.iter().count(), "kind"),
+        property_clause(property)
+    )
 }
 
 #[cfg(test)]

@@ -70,6 +70,7 @@ pub fn statement(key: &Key, query: &Query) -> String {
         name::HOLD => return format!("A holder keeps the lock for at least {value}"),
         name::INTERVAL => return format!("Renewals are {value} apart"),
         name::DEADLINE => return format!("A holder gives up if a renewal fails for {value}"),
+        name::STARTS => return format!("Clients ask for the lock: {value}"),
         name::CLIENTS => return format!("There are {value} clients"),
         name::NODES if params.nodes == 1 => "There is one server",
         name::TRIES if params.tries.is_none() => "A waiter never gives up",

@@ -110,6 +110,15 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await says(".cap", "B’s data is lost.");
     });
 
+    test("a chapter can be chosen by name, and its veil lifted", async () => {
+      await open();
+      await (await find("[data-id=chapters]")).click();
+      await (await find("#chapters a[href*=veil]")).click();
+      await says(".cap", "For A, all went well.");
+      await (await find("[data-id=veil]")).click();
+      await says(".cap", "B’s data is lost.");
+    });
+
     test("the check gets its answer from a worker", async () => {
       await open();
       await (await find("header a[href='check.html']")).click();
@@ -139,12 +148,13 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("a step leads to its moment, while the picture stays in view", async () => {
       await open("?service=redlock&scenario=clock-jump");
-      await says(".log", "The clock of redis 3 jumps ahead by 6 s.");
+      await (await find("[data-id=all]")).sendKeys(Key.ENTER);
+      await says(".log:not(.story)", "The clock of redis 3 jumps ahead by 6 s.");
       const step = await page.findElement(By.xpath("//ol//button[contains(., 'The storage saves A')]"));
       // WebDriver's own scrolling does not know of the picture that stays at the top.
       await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
       await page.actions().move({ origin: step }).click().perform();
-      await says(".log [aria-current=step]", "The storage saves A");
+      await says(".log:not(.story) [aria-current=step]", "The storage saves A");
       assert.ok(await page.executeScript(() => document.querySelector(".stage").getBoundingClientRect().bottom > 300));
       await page.actions().sendKeys(Key.HOME).perform();
       await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
@@ -163,7 +173,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("a fault is added, changed by its words, and taken back", async () => {
       await open("?scenario=normal");
-      await (await page.findElement(By.xpath("//button[.='Add a fault']"))).click();
+      await (await page.findElement(By.xpath("//button[.='Faults']"))).click();
       await (await find(".panel .btn")).click();
       await says(".cap", "B’s data is lost.");
       const length = await find("input[aria-label='How long, in seconds']");
@@ -188,7 +198,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       writeFileSync(file, await page.wait(() => page.executeScript(() => document.body.dataset.saved), 20_000));
       await page.get(file.href);
       await says(".cap", "Nothing is lost.");
-      await says(".also", "3");
+      await says(".tale", "There are 3 clients.");
       await (await find(".play")).click();
       await says(".cap", "A gets the lock");
       const loaded = await page.executeScript(() => performance.getEntriesByType("resource").map(({ name }) => name));

@@ -13,6 +13,12 @@ export const picture = (page: Page) => page.locator("#simulator .stage canvas");
 /** The caption: how the run ends, or what happens at the moment that is shown. */
 export const says = (page: Page) => page.locator("#simulator .cap");
 
+/** Shows all steps in the place of the story's moments, and returns their list. */
+export async function allSteps(page: Page) {
+  await page.getByRole("button", { name: "Show all steps" }).click();
+  return page.locator(".log:not(.story)");
+}
+
 /** Holds back requests that match a pattern, until the returned function is called. */
 export async function holdBack(page: Page, pattern: string | RegExp): Promise<() => void> {
   let letGo = () => {};
@@ -46,7 +52,7 @@ export function complaints(page: Page): string[] {
 }
 
 /** The rules that axe checks. */
-const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
+const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"];
 
 /**
  * The mistakes that axe finds on the page or in a part of it: for each rule the first place, and

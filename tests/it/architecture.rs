@@ -15,7 +15,10 @@ const PARTS: [(&str, &[&str]); 12] = [
     ("picture", &["sim", "link", "analysis", "text"]),
     ("course", &["sim", "link", "analysis", "text"]),
     ("app", &["sim", "link", "library", "analysis", "text", "picture", "course"]),
-    ("site", &["sim", "link", "conformance", "library", "analysis", "text", "picture", "app"]),
+    (
+        "site",
+        &["sim", "link", "conformance", "library", "analysis", "text", "picture", "course", "app"],
+    ),
     ("main", &["app"]),
     ("bin", &["sim", "link", "library", "analysis", "text", "picture", "course", "site"]),
 ];

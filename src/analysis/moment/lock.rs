@@ -28,6 +28,11 @@ pub enum LockMoment {
         /// Whether this news was held up or lost at first.
         is_overdue: bool,
     },
+    /// Its program hears that it has the lock. Behind the veil, the lease is left to its library.
+    Told {
+        /// The token that came with the lock.
+        token: Option<Token>,
+    },
     /// It hears that its lease is renewed.
     Renewed(Renewed),
     /// Its lease is over, by its own clock.

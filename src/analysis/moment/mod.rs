@@ -9,6 +9,7 @@ mod lock;
 mod server;
 mod storage;
 mod turn;
+mod veiled;
 mod work;
 
 pub use super::folds::Repeat;
@@ -73,6 +74,9 @@ pub enum Meaning {
 /// The moments of a run, in order. The same thing at several servers at once is one moment, and so
 /// are repeated tries, periods and updates.
 pub fn moments(run: &Run) -> Vec<Moment> {
+    if run.is_veiled {
+        return veiled::moments(run);
+    }
     let (trace, folds, mut history) = (&run.trace, Folds::of(&run.trace), History::new(run));
     let harm = run.first_harm().map(|saved| saved.event);
     let overlap = run.longest_work_overlap();

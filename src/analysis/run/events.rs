@@ -11,7 +11,7 @@ use crate::sim::{
 };
 
 /// The shortest time that a picture shows.
-const SHORTEST: Time = Time::from_micros(200_000);
+pub const SHORTEST: Time = Time::from_micros(200_000);
 
 /// What a client did, as far as its own events say so, and what it did when it began again.
 pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
@@ -30,6 +30,7 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
                 client.renewals.push(at);
             }
             EventKind::Read { .. } => client.read = Some(at),
+            EventKind::Checked { good: true } => client.checks.push(at),
             EventKind::PromiseOver if trace.setup.profile().has_lease() => {
                 client.lease_over = Some(at)
             }
@@ -96,6 +97,7 @@ fn idle(id: ClientId, from: Time) -> ClientAttempt {
         got: None,
         read: None,
         renewals: Vec::new(),
+        checks: Vec::new(),
         lease_over: None,
         learned: None,
         freezes: Vec::new(),

@@ -5,6 +5,7 @@ mod holders;
 mod parts;
 mod progress;
 mod reads;
+mod veil;
 
 use crate::link::Params;
 use crate::sim::{
@@ -27,6 +28,8 @@ pub const NEVER: Time = Time::NEVER;
 /// A run, sorted by what it means.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Run {
+    /// Whether it has only what A knows: see [`Run::veiled`].
+    pub is_veiled: bool,
     /// The settled parameters of its link.
     pub params: Params,
     /// What the model made of them.
@@ -78,6 +81,7 @@ impl Run {
         }
         let work_overlaps = work_overlaps(&trace);
         let mut run = Run {
+            is_veiled: false,
             end: events::end(&trace, params.scenario),
             params,
             clients,
@@ -278,6 +282,13 @@ impl Run {
             EventKind::Acquired { until, .. } | EventKind::Extended { until } => Some(until),
             _ => None,
         })
+    }
+
+    /// The first turn of a single update, and the end of its lease, if the lock ends before that.
+    pub(crate) fn unused_lease(&self) -> Option<(&Turn, Time)> {
+        let turn = self.turns.first().filter(|_| !self.repeats() && self.servers().is_none())?;
+        let until = self.lease_end(turn.client, turn.span.to)?;
+        (turn.span.to < until && until != NEVER).then_some((turn, until))
     }
 
     /// The first late write that was accepted.

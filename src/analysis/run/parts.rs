@@ -42,6 +42,8 @@ pub struct ClientAttempt {
     pub read: Option<Time>,
     /// When it renewed its lease while it had the lock.
     pub renewals: Vec<Time>,
+    /// When it looked at its lease before a write, and found it good.
+    pub checks: Vec<Time>,
     /// When it could not count on the lock any more, by its own clock.
     pub lease_over: Option<Time>,
     /// When it learned that its lock is gone.

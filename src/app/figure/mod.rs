@@ -6,7 +6,7 @@ use leptos::prelude::*;
 use serde_json::json;
 
 use super::shared::panels;
-use super::shared::panels::{FirstSteps, Panels};
+use super::shared::panels::Panels;
 use super::{Story, open};
 use crate::analysis::quiz::Puzzle;
 use crate::link::Query;
@@ -21,9 +21,9 @@ pub fn Figure(
     let page = open(&query, Place::Embedded);
     // Components look only once at the controls that they have, so other controls get new ones.
     let controls = move || [page.query.get().view.controls.print()];
-    let headline = move || match page.question() {
-        Some(_) => None,
-        None => Some(page.scene.get().run.trace.outcome.class().word()),
+    let headline = move || {
+        let would_tell = page.question().is_some() || page.is_veiled.get();
+        (!would_tell).then(|| page.scene.get().run.trace.outcome.class().word())
     };
     let answer = move || {
         let asked = page.asked.get()?;
@@ -39,7 +39,7 @@ pub fn Figure(
         <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer>
             <For each=controls key=Clone::clone let:_controls>
                 <Story page />
-                {panels::has_any(page).then(|| view! { <Panels page first=FirstSteps::default() /> })}
+                {panels::has_any(page).then(|| view! { <Panels page  /> })}
             </For>
         </div>
     }

@@ -48,8 +48,7 @@ pub struct Background<J: Task> {
     pub state: RwSignal<TaskState>,
     /// Rises whenever more is known.
     revision: RwSignal<u32>,
-    /// Whether the results are for an earlier input.
-    pub is_stale: RwSignal<bool>,
+
     input: Signal<Option<J::Input>>,
     /// The task, and what it is about.
     task: StoredValue<Option<(J, J::Input)>, LocalStorage>,
@@ -72,16 +71,14 @@ impl<J: Task> Background<J> {
         let work = Background {
             state: RwSignal::new(TaskState::Begun),
             revision: RwSignal::new(0),
-            is_stale: RwSignal::new(false),
+
             input,
             task: StoredValue::new_local(None),
             slices: StoredValue::new_local(None),
             waiting: StoredValue::new_local(None),
             looked: StoredValue::new(0.0),
         };
-        // The first HTML has the whole answer.
-        #[cfg(feature = "ssr")]
-        work.finish();
+
         Effect::new(move |_| match input.get() {
             Some(input) if is_open.get() => work.run(&input),
             _ => work.suspend(),
@@ -89,26 +86,10 @@ impl<J: Task> Background<J> {
         work
     }
 
-    /// Does all of it at once.
-    #[cfg(feature = "ssr")]
-    fn finish(self) {
-        if let Some(input) = self.input.get_untracked() {
-            let mut task = J::begin(&input);
-            while task.advance(u64::MAX) {}
-            self.task.set_value(Some((task, input)));
-            self.state.set(TaskState::Done);
-        }
-    }
-
     /// What is to be said of the task as it stands, if there is one.
     pub fn with<T>(self, say: impl FnOnce(&J) -> T) -> Option<T> {
         self.revision.track();
         self.task.with_value(|task| task.as_ref().map(|(task, _)| say(task)))
-    }
-
-    /// The same, unless the task is about something that is not wanted any more.
-    pub fn with_present<T>(self, say: impl FnOnce(&J) -> T) -> Option<T> {
-        if self.is_stale.get() { None } else { self.with(say) }
     }
 
     /// Stops, with what is known.
@@ -147,9 +128,7 @@ impl<J: Task> Background<J> {
 
     /// Whether the task, if there is one, is about what is wanted now.
     fn is_about(self, input: &J::Input) -> Option<bool> {
-        let is_same = self.task.with_value(|task| task.as_ref().map(|(_, topic)| topic == input));
-        self.is_stale.set(is_same == Some(false));
-        is_same
+        self.task.with_value(|task| task.as_ref().map(|(_, topic)| topic == input))
     }
 
     fn begin(self) {
@@ -157,7 +136,7 @@ impl<J: Task> Background<J> {
             return;
         };
         self.task.set_value(Some((J::begin(&input), input)));
-        self.is_stale.set(false);
+
         self.state.set(TaskState::Begun);
         self.publish();
         self.proceed();

@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
-use crate::link::{Inquiry, ThemeChoice};
+use crate::link::ThemeChoice;
 
 /// The query of the address.
 pub fn query_string() -> String {
@@ -110,16 +110,23 @@ pub fn focus(selector: &str) {
 /// Takes the reader to the run at the top of the page, focus and all.
 pub fn go_to_run() {
     focus("#simulator .play");
-    reveal(".stage");
+    // The picture sticks to the top of the window, so it is no sign of where the run begins.
+    reveal("#simulator .strip");
+    reveal(".chapter");
 }
 
-/// The question that is open in the page before the program takes it over.
-pub fn open_question() -> Option<Inquiry> {
-    if cfg!(feature = "ssr") {
-        return None;
+/// Scrolls until the picture is at the top, if the panel below it begins near the end of the window.
+/// The picture then stays there while the reader scrolls on.
+pub fn reveal_panel() {
+    /// How much of a panel has to be seen, in pixels.
+    const LEAST: f64 = 200.0;
+    let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
+    if let Ok(Some(toolbar)) = document().query_selector(".quiet")
+        && toolbar.get_bounding_client_rect().bottom() + LEAST > height
+        && let Some(stage) = stage()
+    {
+        stage.scroll_into_view();
     }
-    let open = document().query_selector(".ask[open]").ok()??;
-    Inquiry::from_word(open.id().strip_prefix("ask-")?)
 }
 
 /// What is chosen in a list of the page, by its name, before the program takes it over.
@@ -165,7 +172,8 @@ pub fn listen(
     event: &'static str,
     callback: impl Fn(&web_sys::Event) + 'static,
 ) {
-    let options = EventListenerOptions::run_in_capture_phase();
+    let options =
+        EventListenerOptions { passive: false, ..EventListenerOptions::run_in_capture_phase() };
     StoredValue::new_local(EventListener::new_with_options(target, event, options, callback));
 }
 

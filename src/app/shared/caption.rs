@@ -9,11 +9,12 @@ use super::{browser, handles};
 use crate::analysis::next_step::NextStep;
 use crate::analysis::quiz::Answer;
 use crate::app::simulator::lesson;
-use crate::link::{Params, View};
-use crate::picture::{Beat, Place, Question};
-use crate::sim::{Policy, Time};
+use crate::course::Position;
+use crate::link::View;
+use crate::picture::{Place, Question};
+use crate::sim::Time;
 use crate::text::quiz::{answer_name, feedback};
-use crate::text::{button, seconds};
+use crate::text::{Button, button, intro};
 
 /// Where the whole page is, from a figure.
 const WHOLE_PAGE: &str = "../?";
@@ -44,21 +45,21 @@ pub fn Caption(page: Page) -> impl IntoView {
     let why = move || match feedback() {
         Some(feedback) => feedback,
         None if is_at_rest() && question().is_none() => page.verdict().reason,
+        // The page has the premise above its picture.
+        None if is_at_rest() && page.place == Place::Embedded => {
+            intro(page.query.get().params.workload).into()
+        }
         None if is_at_rest() && page.place == Place::Page && !page.is_presented.get() => {
             "To ask somebody else, send them the address of this page.".into()
         }
         None => String::new(),
     };
     // One button for both, so that it keeps the focus.
-    let does = move || match is_at_rest() {
-        true if lesson::is_at_end(page) => "What to remember".into(),
-        true => button(&page.scene.get().next).says,
-        false => "Skip to the end".into(),
-    };
-    let how = move || match is_at_rest() && !lesson::is_at_end(page) {
-        true => button(&page.scene.get().next).how,
-        false => String::new(),
-    };
+    let next = Memo::new(move |_| match page.stop.get() {
+        _ if !is_at_rest() => Button { says: "Skip to the end".into(), how: String::new() },
+        Some(stop) => lesson::button(stop),
+        None => button(&page.scene.get().next),
+    });
     view! {
         <div class=class>
             <PlayButton page />
@@ -72,8 +73,8 @@ pub fn Caption(page: Page) -> impl IntoView {
                 hidden=move || question().is_some() || page.is_fixed() && is_at_rest()
                 on:click=move |_| act(page)
             >
-                <span>{does}</span>
-                <small>{how}</small>
+                <span>{move || next.get().says}</span>
+                <small>{move || next.get().how}</small>
             </button>
             {move || question().map(|question| view! { <Answers page question /> })}
             {(page.place == Place::Embedded).then(|| view! { <WholePage page /> })}
@@ -115,24 +116,15 @@ fn WholePage(page: Page) -> impl IntoView {
     }
 }
 
-/// What paper has in the place of buttons: the turning points with their times, and the link.
+/// The link of the run, for paper.
 #[component]
 pub fn Printed(page: Page) -> impl IntoView {
-    let beat = |beat: &Beat| {
-        let at = seconds(beat.at.since(Time::ZERO));
-        view! { <li><span>{at}</span>" "{beat.caption.clone()}</li> }
-    };
-    let beats = move || page.scene.get().story.beats.iter().skip(1).map(beat).collect_view();
     let link = move || {
         page.query.track();
         browser::link()
     };
-    view! {
-        <div class="printed" hidden=move || page.question().is_some()>
-            <p hidden=move || link().is_empty()>"This run: " {link}</p>
-            <ol>{beats}</ol>
-        </div>
-    }
+    let would_tell = move || page.question().is_some() || page.is_veiled.get();
+    view! { <p class="printed" hidden=move || link().is_empty() || would_tell()>"This run: " {link}</p> }
 }
 
 /// Plays the story, pauses it, or plays it again.
@@ -167,23 +159,23 @@ pub fn act(page: Page) {
     if page.player.now.get_untracked().after.is_some() {
         return page.player.show_whole_run();
     }
-    if lesson::is_at_end(page) {
-        return lesson::show_summary(page);
+    let before = page.scene.get_untracked();
+    match (page.stop.get_untracked().map(Position::next), before.next) {
+        (Some(Some(stop)), _) => {
+            page.panel.set(None);
+            page.follow(stop.stop().query());
+        }
+        (Some(None), _) => return lesson::show_summary(page),
+        (None, NextStep::Begin(_, to) | NextStep::Remedy(_, _, to)) => {
+            page.change(Change::Step, |params| *params = to)
+        }
+        (None, NextStep::Unveil) => page.set_veil(false),
+        (None, NextStep::Grow) => return handles::grow(page),
     }
-    let show = |to: Params| page.change(Change::Step, |params| *params = to);
-    match page.scene.get_untracked().next {
-        NextStep::Begin(_, params) => {
-            show(params);
-            page.play(0.0);
-        }
-        NextStep::Remedy(_, _, params) => {
-            // Tokens appear with the grants, so that story is told from its beginning.
-            let has_new_tokens = params.storage == Policy::Fencing
-                && page.query.get_untracked().params.storage != Policy::Fencing;
-            show(params);
-            let story = &page.scene.get_untracked().story;
-            page.play(if has_new_tokens { story.after(0) } else { story.decisive() });
-        }
-        NextStep::Grow => handles::grow(page),
+    // The reader has just seen what both runs have in common.
+    let story = &page.scene.get_untracked().story;
+    page.play(story.beats[story.first_news(&before.story)].start());
+    if page.place == Place::Page {
+        request_animation_frame(|| browser::reveal("#simulator .strip"));
     }
 }

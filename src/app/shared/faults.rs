@@ -1,6 +1,7 @@
 //! The panel that adds and changes faults.
 
 mod lanes;
+mod search;
 
 use leptos::prelude::*;
 
@@ -13,6 +14,7 @@ use crate::link::{Bounds, Kind, Params, Value, faults, ranges};
 use crate::sim::{Duration, Extent, Fault, Node, Time};
 use crate::text::editor::{beginning_name, victim_name, what_happens};
 use lanes::InPicture;
+use search::Search;
 
 /// What the sentences and the picture have in common.
 #[derive(Clone, Copy)]
@@ -97,9 +99,9 @@ pub fn Faults(
             <button class="btn" disabled=is_full on:click=add>
                 "Add a fault"
             </button>
-            <span class="small">"Or press a lane in the picture where the fault should begin. Pull the fault or its ends to change it."</span>
+            <span class="small">"Or press a lane in the picture. Drag a fault or its ends to change it."</span>
         </p>
-        {bounds.is_none().then(|| view! { <AsText editor /> })}
+        {bounds.is_none().then(|| view! { <Search page /> <AsText editor /> })}
         <InPicture editor count />
     }
 }

@@ -4,7 +4,8 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::link::{Params, ranges, schema};
+use crate::link::presets::Pick;
+use crate::link::{Params, Value, ranges, schema};
 use crate::picture;
 use crate::picture::{Grip, HandleKind, Held, nearest, slide};
 use crate::sim::Duration;
@@ -131,14 +132,11 @@ fn set(page: Page, kind: HandleKind, to: Duration) {
             held.length = to;
         }
     });
-    let name = match kind {
-        HandleKind::Lease => schema::LEASE.name,
-        HandleKind::Pause => schema::PAUSE.name,
+    let key = match kind {
+        HandleKind::Lease => &schema::LEASE,
+        HandleKind::Pause => &schema::PAUSE,
     };
-    page.change(Change::Adjustment(name), |params| match kind {
-        HandleKind::Lease => params.lease = to,
-        HandleKind::Pause => params.pause = to,
-    });
+    page.pick(Change::Adjustment(key.name), Pick::Value(key, Value::Length(to)));
 }
 
 fn is_held(page: Page, kind: HandleKind) -> bool {
@@ -177,8 +175,9 @@ fn pull_to(page: Page, x: f64) {
 /// Whether a place is so far right that more time needs room there.
 fn is_past(page: Page, x: f64) -> bool {
     let left = page.sight.get_untracked().picture.left;
-    page.held
-        .with_untracked(|held| held.as_ref().is_some_and(|held| x > left + held.axis.width() - 6.0))
+    page.held.with_untracked(|held| {
+        held.as_ref().is_some_and(|held| held.axis.grown_for(x - left).is_some())
+    })
 }
 
 /// Gives more time room for as long as an end is held past the right edge: the further, the faster.
@@ -187,11 +186,10 @@ fn make_room(page: Page, pointer: StoredValue<f64>, offset: StoredValue<f64>) {
     else {
         return;
     };
-    let Some(held) = page.held.get_untracked().filter(|_| is_past(page, x)) else {
+    let Some(held) = page.held.get_untracked() else { return };
+    let Some(axis) = held.axis.grown_for(x - page.sight.get_untracked().picture.left) else {
         return;
     };
-    let past = x - page.sight.get_untracked().picture.left - held.axis.width() + 6.0;
-    let axis = held.axis.zoomed_out(1.0 + (0.004 + past / 5_000.0).min(0.012));
     page.held.set(Some(Held { axis, ..held }));
     pull_to(page, x);
     request_animation_frame(move || make_room(page, pointer, offset));

@@ -12,6 +12,7 @@ pub mod embed;
 
 pub mod faults;
 pub mod handles;
+pub mod log;
 pub mod moments;
 pub mod options;
 pub mod page;

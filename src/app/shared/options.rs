@@ -1,23 +1,14 @@
-//! The settings that are rarely used, and a line about those that were changed.
+//! The settings that are rarely used.
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 
 use super::page::{Change, Page};
-use super::sentence::{FieldError, read};
-use crate::link::{KEYS, Key, Kind, Params, Query, schema};
+use super::sentence::{self, FieldError};
+use crate::app::simulator::sections::check_link;
+use crate::link::{KEYS, Key, Kind, Query, changed_options, options, schema};
+use crate::picture::Place;
 use crate::text::{renewal_meaning, service_name, settings};
-
-/// What has a place in the sentence above the picture.
-static IN_SENTENCE: [&Key; 7] = [
-    &schema::EVERY,
-    &schema::SERVICE,
-    &schema::SCENARIO,
-    &schema::STORAGE,
-    &schema::MARK,
-    &schema::LEASE,
-    &schema::PAUSE,
-];
 
 /// What does not belong to one service, by what a reader asks.
 static GROUPS: [(&str, &[&Key]); 4] = [
@@ -33,49 +24,14 @@ static GROUPS: [(&str, &[&Key]); 4] = [
     ("The network", &[&schema::DOWN, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
-/// The settings outside of the sentence.
-pub fn keys() -> impl Iterator<Item = &'static Key> {
-    let is_outside = |key: &&Key| {
-        key.has_control()
-            && key.name != schema::FAULTS.name
-            && !IN_SENTENCE.iter().any(|other| other.name == key.name)
-    };
-    KEYS.iter().copied().filter(is_outside)
-}
-
-/// The settings outside the sentence that were changed and matter for this run.
-pub fn changed(query: &Query) -> impl Iterator<Item = &'static Key> {
-    // The library has no control here, but it changes how the clients behave.
-    [&schema::LIBRARY]
-        .into_iter()
-        .chain(keys())
-        .filter(|key| (key.matters)(&query.params) && (key.get)(query) != key.default())
-}
-
 /// Puts everything outside of the sentence back to its usual value.
 fn reset(page: Page) {
-    let query = page.query.get_untracked();
-    let keys: Vec<&Key> = changed(&query).collect();
+    let keys: Vec<&Key> = changed_options(&page.query.get_untracked().params).collect();
     page.change(Change::Step, |params| {
         let mut query = Query { params: *params, ..Query::default() };
         keys.iter().for_each(|key| (key.set)(&mut query, key.default()));
         *params = query.params;
     });
-}
-
-/// What is not usual, so that no setting is at work unseen.
-#[component]
-pub fn Also(page: Page) -> impl IntoView {
-    let settings = move || {
-        let query = page.query.get();
-        changed(&query).map(|key| settings::statement(key, &query) + ". ").collect::<String>()
-    };
-    view! {
-        <p>
-            "Changed options: " <b>{settings}</b>
-            <button class="txt line" hidden=move || page.is_fixed() on:click=move |_| reset(page)>"Undo"</button>
-        </p>
-    }
 }
 
 /// The settings that this run uses.
@@ -88,12 +44,9 @@ pub fn Options(page: Page) -> impl IntoView {
         let groups = GROUPS
             .iter()
             .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(matters))));
-        let is_grouped = |key: &&&Key| {
-            let known = GROUPS.iter().flat_map(|(_, keys)| keys.iter()).chain(&IN_SENTENCE);
-            known.into_iter().any(|other| other.name == key.name)
-        };
-        let own = KEYS.iter().filter(|key| key.has_control() && key.name != schema::FAULTS.name);
-        let own = names(own.filter(|key| !is_grouped(key)).filter(matters));
+        let is_grouped = |key: &&Key| GROUPS.iter().any(|(_, keys)| keys.contains(key));
+        let own: Vec<&Key> = options().filter(|key| !is_grouped(key)).collect();
+        let own = names(own.iter().filter(matters));
         let own = (service_name(params.service).to_string(), own);
         groups.chain([own]).filter(|(_, keys)| !keys.is_empty()).collect::<Vec<_>>()
     });
@@ -108,9 +61,14 @@ pub fn Options(page: Page) -> impl IntoView {
     };
     view! {
         <div class="opts">{move || shown.get().into_iter().map(group).collect_view()}</div>
-        <button class="txt line" hidden=move || changed(&page.query.get()).next().is_none() on:click=move |_| reset(page)>
-            "Back to the usual settings"
-        </button>
+        <p class="row">
+            <button class="txt line" hidden=move || changed_options(&page.query.get().params).next().is_none() on:click=move |_| reset(page)>
+                "Back to the usual settings"
+            </button>
+            {(page.place == Place::Page).then(|| view! {
+                <span><a href=move || check_link(&page.query.read().params)>"Check these settings"</a> ", with your own work, freeze and wait."</span>
+            })}
+        </p>
     }
 }
 
@@ -126,12 +84,10 @@ pub fn Setting(page: Page, key: &'static Key) -> impl IntoView {
     let class = move || {
         if (key.get)(&page.query.get()) == key.default() { "opt" } else { "opt new" }
     };
-    let set = move |word: String| {
-        page.change(Change::Step, |params: &mut Params| read(key, &word, params));
-    };
+    let set = move |word: String| sentence::set(page, Change::Step, key, &word);
     let is_possible = move |word| {
         let mut query = page.query.get();
-        read(key, word, &mut query.params);
+        key.kind.parse(word).into_iter().for_each(|value| (key.set)(&mut query, value));
         (key.get)(&query.settled()) == (key.get)(&query)
     };
     let error = FieldError::new(page);

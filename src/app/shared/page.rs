@@ -4,11 +4,15 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+mod derived;
+
 use super::browser;
 use super::player::Player;
-use crate::analysis::Run;
+use derived::{derived, first_panel, peers, scene};
+
 use crate::analysis::quiz::Answer;
-use crate::course::lesson;
+use crate::course::Position;
+use crate::link::presets::{Pick, Picker};
 use crate::link::{Chain, Params, Query, Quiz, Subject, View};
 use crate::picture::{Held, Picture, Place, Playhead, Question, Scene, Shown, TimeAxis};
 use crate::sim::{Duration, Time};
@@ -36,8 +40,8 @@ pub struct Page {
     pub held: RwSignal<Option<Held>>,
     /// What is open below the picture, besides the steps.
     pub panel: RwSignal<Option<Panel>>,
-    /// Whether the axis holds still, because something is pulled that is not one of its own ends.
-    pub holds_axis: RwSignal<bool>,
+    /// The axis while a fault is pulled in the editor. It holds still, or grows at the edge.
+    pub held_axis: RwSignal<Option<TimeAxis>>,
     /// Where the reader is in the history of changes.
     pub changes: RwSignal<Changes>,
     /// When the run and the one below it begin to differ.
@@ -46,8 +50,10 @@ pub struct Page {
     pub asked: RwSignal<Option<Asked>>,
     /// The attack on a student's defence, which is shown instead of the run of the address.
     pub attack: RwSignal<Option<Params>>,
-    /// Which stop of the lesson the run is, from 0.
-    pub stop: Memo<Option<usize>>,
+    /// Which stop of the lesson the run is. A figure in another page has no lesson.
+    pub stop: Memo<Option<Position>>,
+    /// Whether only what A knows is shown.
+    pub is_veiled: Memo<bool>,
     /// Whether the run fills the screen.
     pub is_presented: Memo<bool>,
     /// The axis of the picture, while none of its own ends is pulled.
@@ -60,6 +66,10 @@ pub struct Page {
     pub before: StoredValue<Option<Params>>,
     /// How a compared run follows the changes of the other.
     chain: StoredValue<Chain>,
+    /// Which values the reader has set, through all choices in the sentence.
+    picker: StoredValue<Picker>,
+    /// The runs that slides have left behind, each with the turning point at which the next began.
+    pub slides: StoredValue<Vec<(Query, usize)>>,
 }
 
 /// What can be open below the picture, one at a time.
@@ -115,18 +125,11 @@ pub enum Change {
     Adjustment(&'static str),
 }
 
-/// A memo that tells all who use it whenever it was computed anew, without comparing the values.
-fn derived<T: Send + Sync + 'static>(
-    work_out: impl Fn(Option<&Arc<T>>) -> T + Send + Sync + 'static,
-) -> Memo<Arc<T>> {
-    Memo::new_with_compare(move |before| Arc::new(work_out(before)), |_, _| true)
-}
-
 impl Page {
     /// The state that a link stands for.
     pub fn new(link: &str, place: Place) -> Page {
         let (query, notices) = Query::parse(link);
-        let panel = RwSignal::new(query.other().map(|_| Panel::Compare));
+        let panel = RwSignal::new(first_panel(&query));
         let query = RwSignal::new(query);
         let notices = RwSignal::new(notices.iter().map(ToString::to_string).collect());
         let attack = RwSignal::new(None::<Params>);
@@ -134,23 +137,18 @@ impl Page {
             let view = query.get().view;
             view.present && view.exercise == 0 && place == Place::Page
         });
-        let setups = Memo::new(move |_| {
-            let query = attack.get().map_or_else(|| query.get(), Query::from);
-            // The other run could give the answer to a question away.
-            let other = query.other().filter(|_| query.view.quiz.is_none());
-            (query.params.settled(), other.map(|other| other.params.settled()))
-        });
-        let scene = derived(move |before| {
-            let ((params, other), before) = (setups.get(), before.map(Arc::as_ref));
-            // A slide enlarges the low picture of a figure.
-            let place = if is_presented.get() { Place::Embedded } else { place };
-            Scene { other: other.map(Run::of), place, ..Scene::new(params, before) }
-        });
-        let width = RwSignal::new(FIRST_WIDTH);
-        let holds_axis = RwSignal::new(false);
-        let axis = derived(move |before: Option<&Arc<TimeAxis>>| match before {
-            Some(before) if holds_axis.get() => before.as_ref().clone(),
-            Some(_) | None => scene.get().axis(width.get()),
+        let is_veiled = Memo::new(move |_| query.get().view.is_veiled());
+        let stop = Memo::new(move |_| Position::of(&query.get()).filter(|_| place == Place::Page));
+        // A slide enlarges the low picture of a figure.
+        let drawn = Memo::new(move |_| if is_presented.get() { Place::Embedded } else { place });
+        let scene = scene(
+            Signal::derive(move || attack.get().map_or_else(|| query.get(), Query::from)),
+            drawn,
+        );
+        let (width, held_axis) = (RwSignal::new(FIRST_WIDTH), RwSignal::new(None));
+        let peers = peers(scene, stop);
+        let axis = derived(move |_| {
+            held_axis.get().unwrap_or_else(|| scene.get().axis_with(&peers.get(), width.get()))
         });
         let player = Player::new();
         let (held, difference) = (RwSignal::new(None::<Held>), RwSignal::new(None));
@@ -182,18 +180,21 @@ impl Page {
             width,
             held,
             panel,
-            holds_axis,
+            held_axis,
             changes: RwSignal::default(),
             difference,
             asked,
             attack,
             is_presented,
-            stop: Memo::new(move |_| lesson::position(&setups.get().0)),
+            stop,
+            is_veiled,
             axis,
             sight,
             adjusted: StoredValue::new(None),
             before: StoredValue::new(None),
-            chain: StoredValue::new(Chain::default()),
+            chain: StoredValue::default(),
+            picker: StoredValue::default(),
+            slides: StoredValue::default(),
         };
         page.ask();
         page
@@ -266,6 +267,7 @@ impl Page {
         self.adjusted.set_value(None);
         self.held.set(None);
         self.before.set_value(Some(self.query.get_untracked().params));
+        self.picker.set_value(Picker::default());
         if query.other().is_none() {
             // There is nothing left to compare.
             self.close(Panel::Compare);
@@ -289,6 +291,31 @@ impl Page {
             self.go_to(Time::ZERO + at);
         } else if self.is_presented.get_untracked() {
             self.player.go(0.0);
+        }
+    }
+
+    /// Shows the run after a choice of the reader, with the values that come and go with it.
+    pub fn pick(self, change: Change, pick: Pick) {
+        self.change(change, |params| {
+            self.picker.update_value(|picker| *params = picker.pick(params, pick));
+        });
+    }
+
+    /// Shows only what A knows, or all again.
+    pub fn set_veil(self, veil: bool) {
+        let mut query = self.query.get_untracked();
+        query.view.veil = veil;
+        self.turn(Change::Step, query);
+    }
+
+    /// Shows the run of another link, in the reader's colours and on the same screen.
+    pub fn follow(self, query: Query) {
+        let View { theme, present, .. } = self.query.get_untracked().view;
+        self.close(Panel::Compare);
+        self.picker.set_value(Picker::default());
+        self.turn(Change::Step, Query { view: View { theme, present, ..query.view }, ..query });
+        if let Some(panel) = first_panel(&query) {
+            self.panel.set(Some(panel));
         }
     }
 

@@ -1,16 +1,17 @@
 //! The sentence above the picture. Each bold word is a control.
 
-use leptos::either::Either;
+use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::link::presets::{Entry, with_service};
-use crate::link::{Key, Params, Query, policies, schema};
+use crate::link::presets::Pick;
+use crate::link::{Key, Notice, Params, Query, Scenario, Value, policies, schema};
 use crate::sim::{Policy, ServiceKind, WorkloadKind};
 use crate::text::{
-    before_length, besides_work, granted, happens, implied, is_on_lease, policy_name,
-    receiver_name, service_name, then, why_unavailable, workload_clause, workload_name,
+    after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
+    premise, receiver_name, scenario_choice, sentence, service_name, then, why_unavailable,
+    workload_clause, workload_name,
 };
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
@@ -18,10 +19,32 @@ use crate::text::{
 #[component]
 pub fn Sentence(page: Page) -> impl IntoView {
     let is_whole = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
-    match is_whole.iter().any(|key| page.offers(key.name)) {
-        true => Either::Left(view! { <Whole page /> }),
-        false => Either::Right(view! { <Short page /> }),
+    let is_whole = is_whole.iter().any(|key| page.offers(key.name));
+    move || match page.is_veiled.get() {
+        true => {
+            EitherOf3::A(view! { <p class="tale">{move || sentence(&page.scene.get().run)}</p> })
+        }
+        false if is_whole => EitherOf3::B(view! { <Whole page /> }),
+        false => EitherOf3::C(view! { <Short page /> }),
     }
+}
+
+/// The choice of a workload, and what its clients do.
+#[component]
+pub fn Premise(page: Page) -> impl IntoView {
+    view! {
+        <p class="intro">
+            <Choice page key=&schema::WORKLOAD label="What the lock is for" words=workloads />
+            " "
+            {move || premise(&page.query.get().params.settled())}
+        </p>
+    }
+}
+
+/// The end of the sentence: all that is not as usual, so that no setting is at work unseen.
+#[component]
+fn Circumstances(page: Page) -> impl IntoView {
+    view! { <small>{move || circumstances(&page.query.get().params)}</small> }
 }
 
 /// A has a lease of 5 s, and freezes for 8 s.
@@ -42,6 +65,7 @@ fn Short(page: Page) -> impl IntoView {
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
             {move || besides_work(&page.query.get().params) + "."}
+            <Circumstances page />
         </p>
     }
 }
@@ -58,7 +82,7 @@ fn Whole(page: Page) -> impl IntoView {
     // A line can break after a list, so the full stop has to be tied to it.
     let is_on_lease = Memo::new(move |_| is_on_lease(&page.query.get().params));
     let ends_with_scenario =
-        move || !has_length() && besides_work(&page.query.get().params).is_empty();
+        move || !has_length() && after_scenario(&page.query.get().params).is_empty();
     let before_lease = move || match is_on_lease.get() {
         true => " on a ",
         false if ends_with_scenario() => " The ",
@@ -69,26 +93,29 @@ fn Whole(page: Page) -> impl IntoView {
         let has_stop = ends_with_scenario() && !params.profile().has_lease();
         format!(
             "{}{} The {} ",
-            granted(&params),
+            if params.lease.finite().is_none() && params.profile().has_lease() {
+                " (it never ends)".into()
+            } else {
+                granted(&params)
+            },
             if has_stop { "" } else { "." },
             receiver_name(params.workload)
         )
     };
     view! {
-        <p class="tale" class:scheduled=move || workload.get().is_scheduled()>
+        <p class="tale">
             "With "
             <span class="w"><Choice page key=&schema::SERVICE label="Lock service" words=services />","</span>
             " "
             {move || workload_words(page, workload.get())}
-            <span class:w=ends_with_scenario><Scenarios page />{move || ends_with_scenario().then_some(".")}</span>
+            <span class:w=ends_with_scenario><Choice page key=&schema::SCENARIO label="What happens" words=scenarios />{move || ends_with_scenario().then_some(".")}</span>
             <span class="w" hidden=move || !has_length()>
                 {move || before_length(&page.query.get().params)}<Length page key=&schema::PAUSE label="For how long, in seconds" />
             </span>
-            {move || besides_work(&page.query.get().params)}
+            {move || after_scenario(&page.query.get().params)}
             <span hidden=move || !page.query.get().params.profile().has_lease()>
                 {before_lease}
-                <button class="term" data-id="term" popovertarget="lease-term">"lease"</button>
-                {move || if is_on_lease.get() { " of " } else { " is " }}
+                {move || if is_on_lease.get() { "lease of " } else { "lease is " }}
                 <span class="w"><Length page key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             </span>
             {after_lease}
@@ -98,17 +125,24 @@ fn Whole(page: Page) -> impl IntoView {
             <span hidden=move || !reads_show()>
                 " Clients send their token " <Choice page key=&schema::MARK label="When clients send their token" words=reads /> "."
             </span>
-            {move || implied(&page.query.get().params.settled())}
-        </p>
-        <p id="lease-term" popover class="termbox">
-            <b>"Lease: "</b>
-            "a lock that ends by itself after some seconds. So nobody waits for ever if its holder crashes."
+            <Circumstances page />
         </p>
     }
 }
 
 fn services(_: &Params) -> Words {
     ServiceKind::ALL.iter().map(|it| (it.word(), service_name(*it).into(), true)).collect()
+}
+
+fn workloads(_: &Params) -> Words {
+    WorkloadKind::ALL.iter().map(|it| (it.word(), workload_name(*it).into(), true)).collect()
+}
+
+/// The scenarios of the workload. That of the run is always among them.
+fn scenarios(params: &Params) -> Words {
+    let offered = Scenario::of(params.workload);
+    let own = Some(&params.scenario).filter(|it| !offered.contains(it));
+    offered.iter().chain(own).map(|&it| (it.word(), scenario_choice(it, params), true)).collect()
 }
 
 /// What the clients do, unless it is one update.
@@ -121,34 +155,6 @@ fn workload_words(page: Page, workload: WorkloadKind) -> impl IntoView {
             " and "
         }),
         false => Either::Right(format!("{clause}, and ")),
-    })
-}
-
-/// What happens, from a list with a group for each workload.
-#[component]
-fn Scenarios(page: Page) -> impl IntoView {
-    let present = Memo::new(move |_| Entry::of(&page.query.get().params));
-    let name = move |entry: Entry| happens(entry.scenario, &page.query.get().params);
-    if !page.offers(schema::SCENARIO.name) {
-        return Either::Left(view! { <b>{move || name(present.get())}</b> });
-    }
-    let choose = move |word: String| {
-        if let Some(entry) = Entry::from_word(&word) {
-            page.change(Change::Step, |params| *params = entry.apply(params));
-        }
-    };
-    let option = move |entry: Entry| {
-        let is_chosen = move || present.get() == entry;
-        view! { <option value=entry.word() selected=is_chosen prop:selected=is_chosen>{name(entry)}</option> }
-    };
-    let group = move |&workload: &WorkloadKind| {
-        let options = move || Entry::group(workload, present.get()).map(option).collect_view();
-        view! { <optgroup label=workload_name(workload)>{options}</optgroup> }
-    };
-    Either::Right(view! {
-        <select data-id="What happens" aria-label="What happens" disabled=move || page.question().is_some() on:change:target=move |event| choose(event.target().value())>
-            {WorkloadKind::ALL.iter().map(group).collect_view()}
-        </select>
     })
 }
 
@@ -181,15 +187,19 @@ pub fn Choice(
 ) -> impl IntoView {
     let chosen = move || key.kind.print((key.get)(&page.query.get().settled())).to_string();
     let choose = move |word: String| {
-        let service = ServiceKind::from_word(&word).filter(|_| *key == schema::SERVICE);
-        page.change(Change::Step, |params| match service {
-            Some(service) => *params = with_service(params, service),
-            None => read(key, &word, params),
-        });
+        let pick = match key.name {
+            schema::name::SERVICE => ServiceKind::from_word(&word).map(Pick::Service),
+            schema::name::WORKLOAD => WorkloadKind::from_word(&word).map(Pick::Workload),
+            schema::name::SCENARIO => Scenario::from_word(&word).map(Pick::Scenario),
+            _ => key.kind.parse(&word).map(|value| Pick::Value(key, value)),
+        };
+        if let Some(pick) = pick {
+            page.pick(Change::Step, pick);
+        }
     };
     let option = move |(word, name, is_possible): (&'static str, String, bool)| {
         view! {
-            <option value=word disabled=!is_possible selected=move || chosen() == word>{name}</option>
+            <option value=word disabled=!is_possible selected=move || chosen() == word prop:selected=move || chosen() == word>{name}</option>
         }
     };
     let words = move || words(&page.query.get().params).into_iter();
@@ -214,7 +224,7 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
         let length = (key.get)(&now).length().unwrap_or_default();
         let half = crate::sim::Duration::from_millis(500);
         let next = if by < 0 { length.saturating_sub(half) } else { length + half };
-        page.change(Change::Adjustment(key.name), |params| read(key, &next.to_string(), params));
+        set(page, Change::Adjustment(key.name), key, &next.to_string());
     };
     if !page.offers(key.name) {
         return Either::Left(view! { <b>{printed}</b> {unit} });
@@ -260,13 +270,14 @@ impl FieldError {
     }
 
     /// Takes what was typed. What is not possible is explained, and changes nothing.
-    pub fn enter(self, page: Page, key: &Key, input: &web_sys::HtmlInputElement) {
+    pub fn enter(self, page: Page, key: &'static Key, input: &web_sys::HtmlInputElement) {
         let now = || key.kind.shown((key.get)(&page.query.get_untracked()));
-        match key.kind.parse_typed(&input.value()) {
-            Ok(value) => {
-                page.change(Change::Step, |params| read(key, &key.kind.print(value), params))
-            }
-            Err(why) => self.0.set(Some(format!("{}: {why} It stays at {}.", key.name, now()))),
+        let params = page.query.get_untracked().params;
+        let typed =
+            key.kind.parse_typed(&input.value()).map_err(|why| format!("{}: {why}", key.name));
+        match typed.and_then(|value| why_senseless(&params, key, value).map_or(Ok(value), Err)) {
+            Ok(value) => page.pick(Change::Step, Pick::Value(key, value)),
+            Err(why) => self.0.set(Some(format!("{why} It stays at {}.", now()))),
         }
         input.set_value(&now());
     }
@@ -279,11 +290,18 @@ impl FieldError {
     }
 }
 
-/// Takes a value as a link writes it. One that is not possible changes nothing.
-pub fn read(key: &Key, word: &str, params: &mut Params) {
+/// Why a value does not go with the other settings of a run, if it does not.
+fn why_senseless(params: &Params, key: &Key, value: Value) -> Option<String> {
+    let link = [&Query::from(*params).print(), "&", key.name, "=", &key.kind.print(value)].concat();
+    Query::parse(&link).1.into_iter().find_map(|notice| match notice {
+        Notice::Senseless { conflict, .. } if conflict.word() == key.name => Some(notice.mistake()),
+        _ => None,
+    })
+}
+
+/// Sets a key to a value as a link writes it. One that is not possible changes nothing.
+pub fn set(page: Page, change: Change, key: &'static Key, word: &str) {
     if let Some(value) = key.kind.parse(word) {
-        let mut query = Query { params: *params, ..Query::default() };
-        (key.set)(&mut query, value);
-        *params = query.params;
+        page.pick(change, Pick::Value(key, value));
     }
 }

@@ -1,61 +1,56 @@
-//! The step log and the facts.
+//! The steps below the picture: the moments of the story, or all steps.
 
 use leptos::prelude::*;
 
+use super::browser;
 use super::page::Page;
-use crate::picture::Scene;
+use crate::app::lazy::{Chunk, Lazy};
+use crate::picture::{Beat, BeatKind};
 use crate::sim::Time;
-use crate::text::{Line, facts, instant, log, seconds, status, unbroken};
+use crate::text::seconds;
 
-/// The steps as a list, of which the current one is marked.
+/// The moments of the story, with a button for all steps.
 #[component]
 pub fn Steps(page: Page) -> impl IntoView {
-    let state = move || match &page.sight.get().moment {
-        Some(moment) => {
-            let at = seconds(moment.now.since(Time::ZERO));
-            format!("{at}: {}", status(&page.scene.get().run, moment.now))
-        }
-        None => "Press a step to go there.".into(),
+    let wants_all = RwSignal::new(false);
+    // Behind the veil, the story has every step that A knows.
+    let shows_all = Memo::new(move |_| wants_all.get() && !page.is_veiled.get());
+    let current = Memo::new(move |_| page.sight.get().moment.as_ref().map(|moment| moment.beat));
+    let moments = move || {
+        let scene = page.scene.get();
+        let moment = |(index, beat): (usize, &Beat)| view! { <Moment page index beat=beat.clone() current /> };
+        scene.story.beats.iter().enumerate().skip(1).map(moment).collect_view()
     };
     view! {
+        <ol class="log story" hidden=shows_all>{moments}</ol>
+        <button class="txt line js" data-id="all" hidden=page.is_veiled on:click=move |_| wants_all.update(|all| *all = !*all)>
+            {move || if shows_all.get() { "Show only the story" } else { "Show all steps" }}
+        </button>
+        <div hidden=move || !shows_all.get()><Lazy page chunk=Chunk::Log is_wanted=shows_all /></div>
         <div inner_html=include_str!("../../../assets/legend.html")></div>
-        <p class="now">{state}</p>
-        {move || list(page, &page.scene.get())}
     }
 }
 
-/// The steps and the facts of one run.
-fn list(page: Page, scene: &Scene) -> impl IntoView + use<> {
-    let lines = log(&scene.run);
-    let facts = facts(&scene.run.trace, &lines);
-    let facts = facts.into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view();
-    let times: Vec<Time> = lines.iter().map(|line| line.at).collect();
-    // The time of the latest step so far. `None` if the whole run is shown.
-    let current = Memo::new(move |_| {
-        let now = page.sight.get().moment.as_ref().map(|moment| moment.now)?;
-        times[..times.partition_point(|&at| at <= now)].last().copied()
-    });
-    let loss = scene.run.loss().map(|loss| loss.event);
-    let step = move |line: Line| {
-        let is_loss = Some(line.event) == loss;
-        let class = move || match current.get() {
-            Some(current) if current == line.at => "is",
-            Some(current) if current < line.at => "later",
-            _ if is_loss => "bad",
-            _ => "",
-        };
-        let is_current = move || (current.get() == Some(line.at)).then_some("step");
-        view! {
-            <li class=class aria-current=is_current>
-                <button data-id=format!("step-{}", line.event) value=line.at.as_micros().to_string()>
-                    <span>{unbroken(&instant(line.at))}</span>
-                    {line.text}
-                </button>
-            </li>
-        }
+/// A turning point, as a button that goes there.
+#[component]
+fn Moment(page: Page, index: usize, beat: Beat, current: Memo<Option<usize>>) -> impl IntoView {
+    let is_loss = beat.kind == BeatKind::Loss;
+    let class = move || match current.get() {
+        Some(current) if current == index => "is",
+        Some(current) if current < index => "later",
+        _ if is_loss => "bad",
+        _ => "",
+    };
+    let go = move |_| {
+        page.player.go(page.scene.get_untracked().story.after(index));
+        browser::reveal(".stage");
     };
     view! {
-        <ol class="log">{lines.into_iter().map(step).collect_view()}</ol>
-        <ul class="facts">{facts}</ul>
+        <li class=class aria-current=move || (current.get() == Some(index)).then_some("step")>
+            <button data-id=format!("beat-{index}") on:click=go>
+                <span>{seconds(beat.at.since(Time::ZERO))}</span>
+                {beat.caption}
+            </button>
+        </li>
     }
 }

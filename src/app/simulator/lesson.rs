@@ -1,52 +1,94 @@
-//! How far along the lesson is, and its summary.
+//! The lesson around a run: its chapter, what it teaches, and the summary.
 
 use leptos::prelude::*;
 
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
-use crate::course::lesson::{STOPS, TAKEAWAYS};
-use crate::picture::Place;
+use crate::course::{NUMBERED, Position, TAKEAWAYS};
+use crate::text::Button;
 
-/// Whether the summary comes next. A figure in another page has none.
-pub fn is_at_end(page: Page) -> bool {
-    page.place == Place::Page && page.stop.get() == Some(STOPS.len() - 1)
+/// The words on the next button at a stop.
+pub fn button(stop: Position) -> Button {
+    let [says, how] = stop.next().map_or(["What to remember", ""], |next| next.stop().button);
+    Button { says: says.into(), how: how.into() }
 }
 
 /// Shows the summary in place of the run.
 pub fn show_summary(page: Page) {
+    page.player.show_whole_run();
     page.player.now.update(|now| now.shows_summary = true);
     request_animation_frame(|| browser::focus(".summary h2"));
 }
 
-/// Which stop this run is, and what it teaches. Any other run gets a way back.
+fn link(stop: Position) -> String {
+    ["?", stop.stop().link].concat()
+}
+
+/// The idea of the chapter, with a way back and a list of all chapters.
 #[component]
-pub fn LessonLine(page: Page) -> impl IntoView {
-    let last = Memo::new(move |last| page.stop.get().or(last.copied()).unwrap_or(0));
+pub fn Heading(page: Page) -> impl IntoView {
+    let last = Memo::new(move |last| page.stop.get().or(last.copied()).unwrap_or_default());
+    // From a run of the reader's own, the way back leads into the lesson again.
+    let back = move || page.stop.get().map_or(Some(last.get()), Position::previous);
+    let place = move || match page.stop.get().and_then(Position::number) {
+        Some(number) => format!("{number} of {NUMBERED}"),
+        None => "Lesson".into(),
+    };
     view! {
-        <p class="lesson">
-            <span hidden=move || page.stop.get().is_none()>
-                <b>{move || format!("Lesson, part {} of {}. ", last.get() + 1, STOPS.len())}</b>
-                {move || STOPS[last.get()].point}
-            </span>
-            <a hidden=move || page.stop.get().is_some() href=move || ["?", STOPS[last.get()].link].concat()>
-                "Go to the lesson"
-            </a>
-        </p>
+        <div class="chapter">
+            <a data-id="back" hidden=move || back().is_none() href=move || back().map(link) aria-label="Back in the lesson" title="Back in the lesson">"←"</a>
+            <button data-id="chapters" popovertarget="chapters" title="All chapters">{place}</button>
+            " "
+            <h2>{move || page.stop.get().map_or("Your own run", |it| it.chapter().title)}</h2>
+        </div>
+        <Overview page />
     }
+}
+
+/// The chapters by name.
+#[component]
+fn Overview(page: Page) -> impl IntoView {
+    let chapter = move |first: Position| {
+        let is_current =
+            move || page.stop.get().is_some_and(|it| it.chapter().id == first.chapter().id);
+        view! {
+            <li class:further=first.number().is_none()>
+                <a href=link(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
+            </li>
+        }
+    };
+    let overview = NodeRef::<leptos::html::Nav>::new();
+    let close = move |_| drop(overview.get_untracked().map(|it| it.hide_popover()));
+    view! {
+        <nav id="chapters" popover aria-label="Chapters" node_ref=overview on:click=close>
+            <ol class="contents">{Position::beginnings().map(chapter).collect_view()}</ol>
+            <button class="txt line" data-id="summary" on:click=move |_| show_summary(page)>"Three things to remember"</button>
+        </nav>
+    }
+}
+
+/// What this run teaches, if it is part of the lesson.
+#[component]
+pub fn Point(page: Page) -> impl IntoView {
+    view! { <p class="lesson">{move || page.stop.get().map(|it| it.stop().point)}</p> }
 }
 
 /// Three things to remember, and where to go next.
 #[component]
 pub fn Summary(page: Page) -> impl IntoView {
     let takeaways = TAKEAWAYS.map(|(claim, why)| view! { <li><b>{claim}</b> " " {why}</li> });
-    let leave = move |_| super::present::leave(page);
+    let way_on = |first: Position| {
+        let [says, how] = first.stop().button;
+        view! { <a class="act" href=link(first)>{says} " " <small>{how}</small></a> }
+    };
     view! {
         <section class="summary">
             <h2 tabindex="-1">"Three things to remember"</h2>
             <ol>{takeaways}</ol>
+            <p class="row">{Position::beginnings().skip(NUMBERED).map(way_on).collect_view()}</p>
             <p class="row">
-                <a class="act" href="exercises.html">"Try the exercises" <small>"break a lock, then mend it"</small></a>
-                <a href="#why" on:click=leave>"Read why it happens"</a>
+                <button class="txt line" on:click=move |_| page.player.show_whole_run()>"Back to the run"</button>
+                <a href="exercises.html">"Try the exercises"</a>
                 <a href="check.html">"Check your own lock"</a>
                 <a href="?">"Begin again"</a>
             </p>

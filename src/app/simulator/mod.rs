@@ -1,6 +1,5 @@
 //! The main page: the simulator, and the sections below it.
 
-pub mod answers;
 pub mod lesson;
 pub mod live;
 pub mod present;
@@ -10,7 +9,7 @@ pub mod service_table;
 use leptos::prelude::*;
 
 use super::shared::caption::Printed;
-use super::shared::panels::{FirstSteps, Panels};
+use super::shared::panels::Panels;
 use super::{Story, open};
 use crate::picture::Place;
 
@@ -19,8 +18,6 @@ use crate::picture::Place;
 pub fn Simulator(
     /// The text after the question mark.
     query: String,
-    /// The steps that the page has already.
-    first: FirstSteps,
 ) -> impl IntoView {
     let page = open(&query, Place::Page);
     sections::follow(page);
@@ -31,7 +28,7 @@ pub fn Simulator(
         <Show when=move || page.is_presented.get()><present::SlideControls page /></Show>
         // They would tell the answer.
         <div hidden=move || page.question().is_some() || page.is_presented.get() || shows_summary()>
-            <Panels page first />
+            <Panels page />
         </div>
         <Printed page />
     }

@@ -2,13 +2,14 @@
 
 use leptos::prelude::*;
 
-use crate::app::shared::page::{Change, Page};
+use crate::app::shared::page::Page;
 use crate::app::shared::{browser, caption};
-use crate::course::lesson::STOPS;
+use crate::course::Position;
 
 /// Fills the screen, and shows the beginning of the story.
 pub fn enter(page: Page) {
     page.panel.set(None);
+    page.slides.set_value(Vec::new());
     page.set_view(|view| view.present = true);
     page.player.go(0.0);
     window().scroll_to_with_x_and_y(0.0, 0.0);
@@ -31,26 +32,44 @@ pub fn leave(page: Page) {
 pub fn forward(page: Page) {
     let now = page.player.now.get_untracked();
     if now.after.is_some() {
-        page.go_by(1);
-    } else if page.question().is_none() && !now.shows_summary {
-        caption::act(page);
-        // The lecturer sets the pace.
-        if page.player.now.get_untracked().is_playing {
-            page.player.go(page.scene.get_untracked().story.after(1));
-        }
+        return page.go_by(1);
+    }
+    if page.question().is_some() || now.shows_summary {
+        return;
+    }
+    let left = page.query.get_untracked();
+    caption::act(page);
+    // The lecturer sets the pace.
+    let story = &page.scene.get_untracked().story;
+    let first = page.player.now.get_untracked().after.map(|after| story.told(after) as usize);
+    if let Some(first) = first {
+        page.player.go(story.after(first));
+    }
+    if page.query.get_untracked() != left {
+        page.slides.update_value(|slides| slides.push((left, first.unwrap_or(usize::MAX))));
     }
 }
 
-/// Goes to the moment before, and from the first one to the verdict of the stop before.
+/// Takes back the last step forward. Before the first one comes the stop before in the lesson.
 pub fn back(page: Page) {
-    let beat = page.sight.get_untracked().moment.as_ref().map(|moment| moment.beat);
-    let is_first = beat.is_some_and(|beat| beat <= 1) && page.question().is_none();
-    match page.stop.get_untracked() {
-        _ if page.player.now.get_untracked().shows_summary => page.player.show_whole_run(),
-        Some(stop @ 1..) if is_first => {
-            page.change(Change::Step, |params| *params = STOPS[stop - 1].params())
+    if page.player.now.get_untracked().shows_summary {
+        return page.player.show_whole_run();
+    }
+    let beat = page.sight.get_untracked().moment.as_ref().map_or(usize::MAX, |moment| moment.beat);
+    let before = match page.slides.with_value(|slides| slides.last().copied()) {
+        _ if page.question().is_some() => None,
+        Some((left, first)) => (beat <= first).then_some(left),
+        None => {
+            let previous = page.stop.get_untracked().and_then(Position::previous);
+            previous.filter(|_| beat == 0).map(|it| it.stop().query())
         }
-        Some(_) | None => page.go_by(-1),
+    };
+    match before {
+        Some(query) => {
+            page.slides.update_value(|slides| slides.truncate(slides.len().saturating_sub(1)));
+            page.follow(query);
+        }
+        None => page.go_by(-1),
     }
 }
 

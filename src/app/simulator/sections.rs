@@ -1,5 +1,5 @@
-//! The sections below the simulator are static HTML: the questions, the table
-//! and the article. The program replaces a section when a reader first uses it.
+//! The sections below the simulator are static HTML: the article and the table.
+//! The program replaces a section when a reader first uses it.
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;
@@ -8,12 +8,9 @@ use web_sys::{Element, HtmlElement, MouseEvent};
 use super::live::Live;
 use crate::app::lazy::{Chunk, load};
 use crate::app::shared::browser;
-use crate::app::shared::page::{Change, Page};
+use crate::app::shared::page::Page;
 use crate::link::check::CheckQuery;
-use crate::link::{Inquiry, Params, Query, ThemeChoice, View};
-
-/// The places that parts of the program take over, by their ids.
-const PLACES: [(&str, Chunk); 2] = [("answers", Chunk::Answers), ("table", Chunk::ServiceTable)];
+use crate::link::{Inquiry, Params, Query, ThemeChoice};
 
 /// The small figures beside the article that show runs of their own by now.
 type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
@@ -21,9 +18,7 @@ type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
 /// Connects these sections with the simulator above them.
 pub fn follow(page: Page) {
     Effect::new(move || {
-        for (id, chunk) in PLACES {
-            take_over(page, id, chunk);
-        }
+        take_over_table(page);
         follow_old_address(page);
         follow_theme(page);
         let figures: Figures = StoredValue::new_local(Vec::new());
@@ -66,69 +61,47 @@ fn follow_theme(page: Page) {
     });
 }
 
-/// Replaces a static section with its component once a reader uses it, or once it comes into view
+/// Replaces the static table with its component once a reader uses it, or once it comes into view
 /// and does not fit the run any more.
-fn take_over(page: Page, id: &'static str, chunk: Chunk) {
-    let Some(place) = document().get_element_by_id(id).and_then(|it| it.dyn_into().ok()) else {
+fn take_over_table(page: Page) {
+    const ID: &str = "table";
+    let Some(place) = document().get_element_by_id(ID).and_then(|it| it.dyn_into().ok()) else {
         return;
     };
     let place: HtmlElement = place;
-    // Somebody may have opened a question before the program was there.
-    let is_open = place.query_selector("details[open]").is_ok_and(|it| it.is_some());
-    let is_used = RwSignal::new(is_open);
-    let near = browser::is_visible(id);
-    let says_something_else = Memo::new(move |_| {
-        let query = page.query.get();
-        let is_other = query.params != Params::default();
-        // Without their chunk, the links of the answers would replace the run above.
-        (is_other || chunk != Chunk::ServiceTable) && near.get()
-            || chunk == Chunk::Answers && query.view.ask.is_some()
-    });
     let is_fetched = StoredValue::new(false);
     let fetch = {
         let place = place.clone();
-        move || load(chunk, place.clone(), page, is_fetched)
+        move || load(Chunk::ServiceTable, place.clone(), page, is_fetched)
     };
-    for event in ["change", "toggle", "click"] {
-        let section = place.clone();
-        // Links work without the chunk, and one of these events does not bubble.
+    for event in ["change", "click"] {
+        let (table, fetch) = (place.clone(), fetch.clone());
         browser::listen(&place, event, move |event| {
-            let target: Element = event_target(event);
-            if target.tag_name() == "BUTTON"
-                && (!is_fetched.get_value() || section.has_attribute("aria-busy"))
+            let cell = event_target::<Element>(event).closest("a[data-id]").ok().flatten();
+            let is_static = !is_fetched.get_value() || table.has_attribute("aria-busy");
+            if let Some(cell) =
+                cell.filter(|_| is_static && browser::is_plain_click(event.unchecked_ref()))
             {
+                event.prevent_default();
                 // `show` presses it again when the chunk is there.
-                let _ = target.set_attribute("aria-busy", "true");
+                let _ = cell.set_attribute("aria-busy", "true");
             }
-            if !is_used.get_untracked() && target.closest("a").is_ok_and(|link| link.is_none()) {
-                is_used.set(true);
-            }
+            fetch();
         });
     }
-    // The static answers are about the usual run. The chunk replaces this element.
-    if let Ok(Some(question)) = place.query_selector(".ask") {
-        Effect::new(move || {
-            let _ = question.toggle_attribute_with_force(
-                "data-stale",
-                page.query.get().params != Params::default(),
-            );
-        });
-    }
+    let is_near = browser::is_visible(ID);
     Effect::new(move || {
-        if is_used.get() || says_something_else.get() {
+        if is_near.get() && page.query.get().params != Params::default() {
             fetch();
         }
     });
-    // A link can ask something.
-    if chunk == Chunk::Answers && page.query.get_untracked().view.ask.is_some() {
-        place.scroll_into_view();
-    }
 }
 
 /// Shows the run of a link without loading the page anew: in the small figure beside it, or above.
 fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-    let link = target.and_then(|it| it.closest("a[href^='?']").ok().flatten());
+    let link =
+        target.and_then(|it| it.closest("a[href^='?']:not(.grid a[data-id])").ok().flatten());
     let Some(link) = link.filter(|_| browser::is_plain_click(event)) else {
         return;
     };
@@ -140,10 +113,7 @@ fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
         browser::mark_current(pair.as_ref(), &link);
         return show_beside(figures, figure, query);
     }
-    let view = page.query.get_untracked().view;
-    let to =
-        Query { view: View { theme: view.theme, present: view.present, ..query.view }, ..query };
-    page.turn(Change::Step, to);
+    page.follow(query);
     browser::go_to_run();
 }
 

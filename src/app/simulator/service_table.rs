@@ -2,10 +2,11 @@
 
 use leptos::prelude::*;
 
+use super::live::Live;
 use crate::analysis::table::{best_check, column, has_usual_lengths, rows, settings};
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
-use crate::link::{Params, Scenario};
+use crate::link::{Params, Query, Scenario};
 use crate::sim::{Outcome, OutcomeClass, Policy, ServiceKind};
 use crate::text::{
     capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
@@ -22,6 +23,15 @@ const CHECKS: [(Option<Policy>, &str); 4] = [
 /// More services side by side would not fit a phone, so the others get a second table.
 const SERVICES_PER_TABLE: usize = 5;
 
+/// A cell of the table.
+#[derive(Clone, Copy, PartialEq)]
+struct Cell {
+    service: ServiceKind,
+    scenario: Scenario,
+    /// Whether it is in the second column of its service.
+    is_checked: bool,
+}
+
 /// The table, with the other settings of the run above.
 #[component]
 pub fn ServiceTable(page: Page) -> impl IntoView {
@@ -33,14 +43,22 @@ pub fn ServiceTable(page: Page) -> impl IntoView {
         let Params { service, scenario, storage, faults, .. } = Params::default();
         Params { service, scenario, storage, faults, ..page.query.get().params }
     });
-    let table = move || tables(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0);
+    let shown = RwSignal::new(None);
+    let table = move || tables(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0, shown);
     let option = |(place, (_, says)): (usize, (Option<Policy>, &'static str))| {
         view! { <option value=place.to_string() selected=move || check.get() == place>{says}</option> }
     };
+    let checks = move || match params.get().workload.is_scheduled() {
+        true => "the idempotency key of each e-mail.",
+        false => {
+            "the fencing token, or else the version. A lock in an SQL database is checked at the commit."
+        }
+    };
     view! {
+        <p class="lead">"Left: the storage checks nothing. Right: it checks " {checks}</p>
         {table}
         <p class="small">
-            "Press a field to see its run. Lease "{move || seconds(params.get().lease)}", and "
+            "Press a cell to see its run. Lease "{move || seconds(params.get().lease)}", and "
             {move || seconds(params.get().pause)} " of trouble"
             {move || has_usual_lengths(&params.get()).then_some(" (more with Kubernetes and Consul)")}
             ". In the second column, the storage checks "
@@ -58,16 +76,35 @@ pub fn ServiceTable(page: Page) -> impl IntoView {
     }
 }
 
+impl Cell {
+    fn storage(self, params: &Params, check: Option<Policy>) -> Policy {
+        if self.is_checked { second(self.service, params, check) } else { Policy::Any }
+    }
+
+    fn query(self, params: &Params, check: Option<Policy>) -> Query {
+        settings(
+            &column(params, self.service).into(),
+            self.service,
+            self.scenario,
+            self.storage(params, check),
+        )
+    }
+}
+
 /// The check in the second column of a service.
 fn second(service: ServiceKind, params: &Params, check: Option<Policy>) -> Policy {
     check.unwrap_or_else(|| best_check(&Params { service, ..*params }))
 }
 
-fn tables(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
+fn tables(
+    params: &Params,
+    check: Option<Policy>,
+    shown: RwSignal<Option<Cell>>,
+) -> impl IntoView + use<> {
     let mut used = Vec::new();
     let tables = ServiceKind::ALL
         .chunks(SERVICES_PER_TABLE)
-        .map(|services| table(services, params, check, &mut used))
+        .map(|services| table(services, params, check, shown, &mut used))
         .collect_view();
     let key = OutcomeClass::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
         view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
@@ -77,14 +114,16 @@ fn tables(params: &Params, check: Option<Policy>) -> impl IntoView + use<> {
 
 /// Adds the classes that it shows to `used`.
 fn table(
-    services: &[ServiceKind],
+    services: &'static [ServiceKind],
     params: &Params,
     check: Option<Policy>,
+    shown: RwSignal<Option<Cell>>,
     used: &mut Vec<OutcomeClass>,
 ) -> impl IntoView + use<> {
-    let mut field = |service: ServiceKind, scenario: Scenario, storage: Policy| {
-        let column = column(params, service);
-        let settled = settings(&column.into(), service, scenario, storage);
+    let mut field = |cell: Cell| {
+        let Cell { service, .. } = cell;
+        let (column, storage, settled) =
+            (column(params, service), cell.storage(params, check), cell.query(params, check));
         let word = check_word(storage);
         if settled.params.storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
@@ -97,20 +136,35 @@ fn table(
         let with = if storage == Policy::Any { word.into() } else { format!("with {word}") };
         let label = format!("{}, {with}: {}", service_name(service), class_name(class));
         let link = ["?", &settled.print()].concat();
+        let press = move |event: web_sys::MouseEvent| {
+            if browser::is_plain_click(&event) {
+                event.prevent_default();
+                shown.update(|shown| *shown = (*shown != Some(cell)).then_some(cell));
+            }
+        };
+        let id = [service.word(), cell.scenario.word(), storage.word()].join("-");
+        let current = move || (shown.get() == Some(cell)).then_some("true");
         view! {
-            <td><a class=class_name(class) href=link aria-label=label><span>{class_name(class)}</span></a></td>
+            <td>
+                <a class=class_name(class) href=link data-id=id aria-label=label aria-current=current on:click=press>
+                    <span>{class_name(class)}</span>
+                </a>
+            </td>
         }
         .into_any()
     };
     let lines: Vec<_> = rows(params.workload)
         .map(|scenario| {
             let pair = |&service: &ServiceKind| {
-                let without = field(service, scenario, Policy::Any);
-                let with = field(service, scenario, second(service, params, check));
-                view! { {without} {with} }
+                [false, true].map(|is_checked| field(Cell { service, scenario, is_checked }))
             };
             let fields = services.iter().map(pair).collect_view();
-            view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> }
+            let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
+            let run = move || shown.get().filter(is_here).map(|cell| {
+                let run = Signal::stored(cell.query(&params, check));
+                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><Live run /></figure></td></tr> }
+            });
+            view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> {run} }
         })
         .collect();
     let names = services.iter().map(|&service| {

@@ -15,6 +15,7 @@ use std::time::{Duration, Instant};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
+use lock_simulator::analysis::Run;
 use lock_simulator::analysis::limits::{Limit, Limits, Loss};
 use lock_simulator::analysis::search::{Findings, Scope, Search};
 
@@ -211,7 +212,7 @@ fn run(query: &Query, format: RunFormat) -> Output {
             let (sentence, log) = (sentence(run), log_text(run));
             text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
-        RunFormat::Json => text_line(&export::json(run, &query.print())),
+        RunFormat::Json => text_line(&export::json(&Run::of(query.params), &query.print())),
         RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("a terminal cannot show this format. Add `> FILE`.".into())

@@ -5,8 +5,7 @@ use crate::link::{Controls, PARTS, Query, Quiz, Subject, ThemeChoice, View, cont
 use crate::text::{happens, service_name};
 
 /// The keys that the sentence above the picture has controls for.
-pub(super) const IN_SENTENCE: [&str; 6] =
-    ["service", "scenario", "storage", "mark", "lease", "pause"];
+const IN_SENTENCE: [&str; 6] = ["service", "scenario", "storage", "mark", "lease", "pause"];
 
 /// What an embedder has chosen.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -71,7 +71,9 @@ impl Host {
             Host::Next => {
                 "Paste it into your JSX (React 19). Add the file below to your site once."
             }
-            Host::Reveal => "Paste it between your slides.",
+            Host::Reveal => {
+                "Paste it between your slides. It also works in Marp, if you start that with --html."
+            }
             Host::Moodle => {
                 "Paste it into the editor’s source view. Or save the figure as one HTML file, and upload that."
             }

@@ -1,13 +1,14 @@
 //! Writes the snippet for each kind of page.
 
-use super::choices::{Choices, IN_SENTENCE};
+use super::choices::Choices;
 use super::escape;
 use super::host::Host;
-use crate::link::{KEYS, Query, schema};
+use crate::link::{Query, schema};
 use crate::picture;
 use crate::picture::export;
 use crate::picture::palette::Theme;
 use crate::picture::scene::{Place, Scene};
+use crate::text::{after_scenario, circumstances};
 
 /// The folder with everything that embedding pages rely on, below the site's address.
 const VERSION: &str = "v1/";
@@ -110,19 +111,18 @@ fn script(site: &str, choices: &Choices) -> String {
 /// for the default run.
 pub fn height(query: &Query) -> u32 {
     /// The widths of a wide and of a narrow figure, each with the height of all that is above and
-    /// below its picture, in pixels.
-    const AROUND: [(f64, f64); 2] = [(676.0, 162.0), (336.0, 160.0)];
+    /// below its picture, in pixels, and with the letters that fit a line of small print.
+    const AROUND: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
     const LEAST: u32 = 420;
     let (scene, controls) = (Scene::of(query, Place::Embedded), query.view.controls);
-    let heights = AROUND.map(|(width, around)| (scene.still(width).height + around) as u32);
+    // Faults and options make the sentence longer.
+    let letters =
+        [circumstances(&query.params), after_scenario(&query.params)].concat().chars().count();
+    let heights = AROUND.map(|(width, around, line)| {
+        (scene.still(width).height + around) as u32 + 24 * letters.div_ceil(line) as u32
+    });
     let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
     let tools = if controls.has("tools") { 90 } else { 0 };
-    // Settings that the sentence does not name are listed below the verdict.
-    let is_listed = |name| !IN_SENTENCE.contains(&name) && name != schema::FAULTS.name;
-    let listed = KEYS.iter().filter(|key| key.has_control() && is_listed(key.name));
-    let settings = match listed.filter(|key| (key.get)(query) != key.default()).count() as u32 {
-        0 => 0,
-        count => 40 + 30 * count,
-    };
-    (heights.into_iter().fold(LEAST, u32::max) + sentence + tools + settings).next_multiple_of(10)
+
+    (heights.into_iter().fold(LEAST, u32::max) + sentence + tools).next_multiple_of(10)
 }

@@ -20,8 +20,10 @@ const INSTANT: Duration = Duration::from_millis(1);
 pub fn beats(run: &Run) -> Vec<Beat> {
     let harm = run.first_harm().map(|saved| saved.event);
     let mut beats: Vec<Beat> = Vec::new();
+    // Captions tell what decides a run. A cannot know that, so behind the veil each step is told.
+    let voice = if run.is_veiled { Voice::Log } else { Voice::Caption };
     for moment in moments(run) {
-        let Some(caption) = say(&moment, Voice::Caption, run.setup()) else { continue };
+        let Some(caption) = say(&moment, voice, run.setup()) else { continue };
         let is_full = beats.len() >= MOST_BEATS
             && Some(moment.event) != harm
             && !matches!(moment.meaning, Meaning::AtOnce(_));

@@ -194,6 +194,14 @@ impl Story {
         })
     }
 
+    /// The first turning point that an earlier story does not have. If there is none,
+    /// the first after the beginning.
+    pub fn first_news(&self, earlier: &Story) -> usize {
+        let is_news = |beat: &Beat| earlier.beats.iter().all(|known| known.caption != beat.caption);
+        let first = self.beats.iter().position(is_news);
+        first.unwrap_or(1).min(self.beats.len() - 1)
+    }
+
     /// After how many milliseconds the decisive turn begins.
     pub fn decisive(&self) -> f64 {
         let decisive = self.beats.iter().skip(2).find(|beat| beat.is_hit());

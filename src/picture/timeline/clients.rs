@@ -28,6 +28,7 @@ impl Drawing<'_> {
             self.draw_cuts(lane, client);
             self.draw_strays(lane, client);
             self.draw_clocks(lane, client);
+            self.draw_checks(lane, client);
             self.draw_end(lane, client);
         }
     }
@@ -59,12 +60,7 @@ impl Drawing<'_> {
             let words = labels::waiting((self.sees(end) && end != NEVER).then(|| end.since(asked)));
             self.in_bar(words, from, to, lane.middle(), Ink::Mute)
         };
-        let wish = Wish {
-            near: Near::Start(from + 16.0),
-            is_bold: is_stuck,
-            keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
-            ..label.wish
-        };
+        let wish = Wish { near: Near::Start(from + 16.0), is_bold: is_stuck, ..label.wish };
         let priority = if is_stuck { Priority::Fault } else { Priority::Spare };
         self.label(priority, Label { wish, ground: Ground::Own(Ink::Paper), ..label });
     }
@@ -104,7 +100,7 @@ impl Drawing<'_> {
         let words = labels::frozen(freeze.length());
         // What comes after the loss of the lock needs its own room.
         let lost = client.lost.map_or(to, |lost| self.x(lost).min(to));
-        let end = if lost - from > 100.0 && to - lost > 76.0 { lost } else { to };
+        let end = if lost - from > 100.0 && to - lost > 66.0 { lost } else { to };
         let label = self.in_bar(words, from, end, lane.middle(), Ink::Ink);
         let wish = Wish { near: Near::Start(from + 12.0), lead: 19.0, ..label.wish };
         let ground = Ground::Own(Ink::Client(client.id, Shade::Ghost));
@@ -132,26 +128,19 @@ impl Drawing<'_> {
             let words = labels::pursuit(self.run.pursuit(client), service);
             let ink = Ink::Client(client.id, Shade::On);
             let label = self.in_bar(words, from, self.x(has), lane.middle(), ink);
-            // The arrows of other clients cross this bar.
-            let wish =
-                Wish { keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid], ..label.wish };
-            self.label(
-                Priority::Routine,
-                Label { wish, ground: Ground::OverTears(Ink::of(client.id)), ..label },
-            );
+            self.label(Priority::Routine, label);
         }
         let Some(lost) = client.lost.filter(|_| client.hangs.is_empty()) else { return };
         let words = labels::mistake(self.run.mistake(client), service);
         let (from, to) = (self.x(lost.max(free)), self.x(client.done));
         let label = self.in_bar(words, from, to, lane.middle(), Ink::Ink);
         let wish = Wish { is_bold: false, ..label.wish };
-        let ground = Ground::OverTears(Ink::Client(client.id, Shade::Ghost));
-        self.label(Priority::Detail, Label { wish, ground, ..label });
+        self.label(Priority::Detail, Label { wish, ..label });
     }
 
     /// A black line above a client that cannot reach the lock service.
     fn draw_cuts(&mut self, lane: Lane, client: &ClientAttempt) {
-        let is_flat = self.lanes.sizes.has_names_above() || self.view.form == Form::Thin;
+        let is_flat = self.view.form == Form::Thin;
         let y = lane.top + if is_flat { 1.0 } else { -5.0 };
         for cut in client.cuts.iter().filter(|cut| cut.server.is_none()) {
             let (from, end) = (self.x(cut.span.from), self.x(cut.span.to));
@@ -206,9 +195,7 @@ impl Drawing<'_> {
             let x = self.x(clock.at).clamp(self.left + 7.0, self.right - 7.0);
             let is_small = self.view.form == Form::Thin;
             let radius = if is_small { 4.0 } else { 7.0 };
-            // Where the names stand above the lanes, there is no room for it on the edge.
-            let down = if self.lanes.sizes.has_names_above() { radius + 1.0 } else { 0.0 };
-            let y = lane.top + down;
+            let y = lane.top;
             self.space.take((x - 8.0, y - 8.0, x + 8.0, y + 8.0), Weight::Solid);
             if self.sees(clock.at) {
                 self.disc(Layer::Top, (x, y), radius, Look::fill(Ink::Paper).edge(Ink::Ink, 2.0));
@@ -226,6 +213,26 @@ impl Drawing<'_> {
         }
     }
 
+    /// A tick at the edge of a client that finds its lease good. Of a leader's many checks, only
+    /// those right before a freeze are marked.
+    fn draw_checks(&mut self, lane: Lane, client: &ClientAttempt) {
+        let freezes_at = |at: Time| client.freezes.iter().any(|freeze| freeze.from == at);
+        let repeats = self.run.repeats();
+        for &at in client.checks.iter().filter(|&&at| !repeats || freezes_at(at)) {
+            let (x, y) = (self.x(at).clamp(self.left + 7.0, self.right - 7.0), lane.top);
+            self.space.take((x - 8.0, y - 8.0, x + 8.0, y + 8.0), Weight::Solid);
+            if self.sees(at) {
+                self.disc(Layer::Top, (x, y), 7.0, Look::fill(Ink::Paper).edge(Ink::Ink, 2.0));
+                let tick = [(x - 3.5, y), (x - 1.0, y + 2.8), (x + 3.5, y - 2.8)];
+                self.path(Layer::Top, &tick, Pen::new(Ink::Ink, 1.8));
+            }
+            let near = Near::Beside(x - 12.0, x + 12.0);
+            let note = self.note(labels::check_passed(client.id), near, y - 10.0, at, Ink::Ink);
+            let wish = Wish { far: 12.0, size: 13, ..note.wish };
+            self.label(Priority::Fault, Label { wish, ..note });
+        }
+    }
+
     /// A cross where a client crashes or shuts down, a black end where it gives up.
     fn draw_end(&mut self, lane: Lane, client: &ClientAttempt) {
         if let Some(crashed) = client.crashed.or(client.stopped) {
@@ -236,7 +243,10 @@ impl Drawing<'_> {
             }
             let words = labels::end(client);
             let note = self.note(words, Near::Start(x + 13.0), y, crashed, Ink::Ink);
-            self.label(Priority::Fault, Label { wish: Wish { far: 30.0, ..note.wish }, ..note });
+            self.label(
+                Priority::Fault,
+                Label { wish: Wish { far: 30.0, ..note.wish }, ground: Ground::Bare, ..note },
+            );
         }
         if let Some((at, _)) = client.gave_up.filter(|&(at, _)| self.sees(at)) {
             let corner = (self.x(at) - 1.0, lane.top - 4.0);

@@ -16,10 +16,9 @@ impl Drawing<'_> {
         let Some(Gap { subject, from }) = self.view.moment.and_then(|moment| moment.gap) else {
             return;
         };
-        let (lane, from, to) = match (subject, self.lanes.lock) {
-            (Subject::Stored, _) => (self.lanes.storage, self.edge(), self.right),
-            (Subject::Holder, Some(lock)) => (lock, self.x(from), self.edge()),
-            (Subject::Holder, None) => return,
+        let (lane, from, to) = match subject {
+            Subject::Stored => (self.lanes.storage, self.edge(), self.right),
+            Subject::Holder => (self.lanes.lock, self.x(from), self.edge()),
         };
         let to = to.max(self.left + LEAST);
         let from = from.min(to - LEAST);

@@ -112,12 +112,12 @@ impl Drawing<'_> {
             let held = self.view.held.filter(|(held, _)| held.kind == handle.kind);
             let lane = match handle.kind {
                 HandleKind::Lease => self.lanes.lock,
-                HandleKind::Pause => Some(self.lanes.client(ClientId::A)),
+                HandleKind::Pause => self.lanes.client(ClientId::A),
             };
             let x = self.x(handle.at);
-            let Some(lane) = lane.filter(|_| x < self.right || held.is_some()) else {
+            if x >= self.right && held.is_none() {
                 continue;
-            };
+            }
             grips.push(Grip { handle, x, top: lane.top, height: lane.height });
             let (top, bottom) = (lane.top - 6.0, lane.bottom() + 6.0);
             self.space.take((x - 7.0, top, x + 7.0, bottom), Weight::Solid);

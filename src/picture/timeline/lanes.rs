@@ -28,7 +28,7 @@ impl Lane {
 /// The lengths that a form has, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Sizes {
-    /// The width of the names, if they stand to the left of the lanes.
+    /// The width of the names, left of the lanes.
     pub gutter: f64,
     /// The height of a client's bar.
     pub bar: f64,
@@ -52,13 +52,6 @@ pub struct Sizes {
     pub servers: f64,
 }
 
-impl Sizes {
-    /// Whether the names stand above their lanes.
-    pub fn has_names_above(&self) -> bool {
-        self.gutter == 0.0
-    }
-}
-
 impl Form {
     /// The lengths of the form.
     pub fn sizes(self) -> Sizes {
@@ -69,10 +62,10 @@ impl Form {
         };
         match self {
             Form::Wide => sizes([118.0, 38.0, 62.0, 32.0, 8.0, 44.0, 13.0, 24.0, 19.0, 50.0], 15),
-            Form::Phone => sizes([0.0, 28.0, 44.0, 27.0, 21.0, 36.0, 11.0, 22.0, 18.0, 40.0], 14),
+            Form::Phone => sizes([56.0, 28.0, 44.0, 26.0, 8.0, 36.0, 11.0, 22.0, 18.0, 40.0], 13),
             Form::Low => sizes([104.0, 26.0, 40.0, 24.0, 6.0, 32.0, 11.0, 20.0, 0.0, 35.0], 14),
-            Form::Tiny => sizes([0.0, 22.0, 36.0, 25.0, 19.0, 30.0, 10.0, 19.0, 0.0, 28.0], 13),
-            Form::Thin => sizes([66.0, 20.0, 34.0, 17.0, 3.0, 25.0, 0.0, 0.0, 0.0, 25.0], 13),
+            Form::Tiny => sizes([56.0, 22.0, 36.0, 24.0, 6.0, 30.0, 10.0, 19.0, 0.0, 28.0], 13),
+            Form::Thin => sizes([56.0, 20.0, 34.0, 20.0, 3.0, 25.0, 0.0, 0.0, 0.0, 25.0], 13),
         }
     }
 }
@@ -82,8 +75,8 @@ impl Form {
 pub struct Lanes {
     /// The lengths that were used.
     pub sizes: Sizes,
-    /// The lock. The thin form has it only if the lock service is at fault.
-    pub lock: Option<Lane>,
+    /// The lock service.
+    pub lock: Lane,
     /// The clients, from A on.
     pub clients: Vec<Lane>,
     /// The storage.
@@ -107,9 +100,8 @@ impl Lanes {
         // More clients get lower lanes. The storage grows, so that each one's part has a name.
         let shrunk = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
         if clients > 2 {
-            let least = if sizes.has_names_above() { 22.0 } else { 12.0 };
             sizes.bar = (sizes.bar * shrunk).round();
-            sizes.gap = (sizes.gap * shrunk).round().max(least);
+            sizes.gap = (sizes.gap * shrunk).round();
             sizes.font = if clients > 3 { sizes.font.min(14) } else { sizes.font };
             sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font + 3));
         }
@@ -123,21 +115,14 @@ impl Lanes {
             y += height + gap;
             lane
         };
-        let lock =
-            (!is_thin || !run.service_faults.is_empty() || !run.held_back.is_empty()).then(|| {
-                let server = if view.form == Form::Wide { 18.0 } else { 16.0 };
-                let height = match run.servers() {
-                    Some(servers) if run.is_about_servers() => servers as f64 * server,
-                    Some(_) => sizes.servers,
-                    None => sizes.bar,
-                };
-                lane(height, sizes.gap + if is_thin { 5.0 } else { 0.0 })
-            });
-        let room = |client: usize| {
-            let is_last = client + 1 == clients;
-            sizes.gap + if (sizes.has_names_above() || is_thin) && is_last { 9.0 } else { 0.0 }
+        let server = if view.form == Form::Wide { 18.0 } else { 16.0 };
+        let height = match run.servers() {
+            Some(servers) if run.is_about_servers() => servers as f64 * server,
+            Some(_) => sizes.servers,
+            None => sizes.bar,
         };
-        let clients = (0..clients).map(|client| lane(sizes.bar, room(client))).collect();
+        let lock = lane(height, sizes.gap);
+        let clients = (0..clients).map(|_| lane(sizes.bar, sizes.gap)).collect();
         let storage = lane(sizes.storage, sizes.floor + view.other.map_or(0.0, |_| 32.0));
         let other_storage = view.other.map(|_| lane(sizes.storage, sizes.floor));
         let axis = y + sizes.flag;
@@ -147,6 +132,12 @@ impl Lanes {
     /// The lower edge of the last lane.
     pub fn bottom(&self) -> f64 {
         self.other_storage.unwrap_or(self.storage).bottom()
+    }
+
+    /// All lanes, from top to bottom.
+    pub fn all(&self) -> Vec<Lane> {
+        let lanes = [self.lock].into_iter().chain(self.clients.iter().copied());
+        lanes.chain([self.storage]).chain(self.other_storage).collect()
     }
 
     /// The lane of a client.

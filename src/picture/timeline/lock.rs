@@ -1,7 +1,8 @@
 //! Draws the lane of the lock: who has it, as the lock service sees it.
 
 use super::lanes::Lane;
-use super::placement::{Ground, Label};
+use super::placement::{Ground, Label, Shown};
+use super::writes::around;
 use super::{Drawing, Form, Layer, Priority, Request};
 use crate::analysis::run::{DelayedMessage, Overlap, ServiceFault, ServiceFaultKind, Turn};
 use crate::picture::collision::{Near, Weight, Wish};
@@ -10,11 +11,12 @@ use crate::picture::shape::{Look, Pen, Point};
 use crate::sim::Duration;
 use crate::text::labels;
 
+/// A lock server that is down.
+pub const DOWN: Look = Look { fill: Some(Ink::Hair), edge: None, clear: 0 };
+
 impl Drawing<'_> {
     pub fn draw_lock(&mut self) {
-        let Some(lane) = self.lanes.lock else {
-            return;
-        };
+        let lane = self.lanes.lock;
         let run = self.run;
         for (index, turn) in self.turns() {
             self.draw_news(lane, index, turn);
@@ -25,6 +27,7 @@ impl Drawing<'_> {
             for (_, turn) in self.turns() {
                 self.draw_turn(lane, turn);
             }
+            self.draw_unused_lease(lane);
         }
         for span in &run.held_back {
             if !self.sees(span.from) {
@@ -33,15 +36,12 @@ impl Drawing<'_> {
             let (from, to) = (self.x(span.from), self.seen_x(span.to));
             let (at, size) = ((from, lane.top + 1.0), (to - from, lane.height - 2.0));
             self.rect(Layer::Bar, at, size, Look::fill(Ink::Soft).edge(Ink::Mute, 1.5));
-            self.hatch(Layer::Bar, (from, lane.top), (to - from, lane.height), Ink::Hair, 11.0);
+
             let words = labels::held_back(span.length());
             let label = self.in_bar(words, from, self.x(span.to), lane.middle(), Ink::Ink);
-            self.label(Priority::Fault, Label { ground: Ground::Own(Ink::Soft), ..label });
+            self.label(Priority::Fault, label);
         }
         for fault in &run.service_faults {
-            if matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage) {
-                self.draw_leaderless(lane, fault);
-            }
             self.ask(Priority::Fault, Request::Pin(*fault));
         }
     }
@@ -52,8 +52,7 @@ impl Drawing<'_> {
         let Some(got) = client.got.filter(|_| client.turn == Some(index)) else {
             return;
         };
-        let is_crowded = self.run.clients.len() > 3
-            || self.lanes.sizes.has_names_above() && self.x(got) - self.left < 40.0;
+        let is_crowded = self.run.clients.len() > 3;
         let is_lost =
             |delayed: &DelayedMessage| delayed.at == turn.span.from && delayed.by.is_none();
         if is_crowded
@@ -68,7 +67,6 @@ impl Drawing<'_> {
         let top = self.lanes.client(turn.client).top;
         let pen = Pen::new(Ink::Client(turn.client, Shade::Edge), 2.0);
         self.line(Layer::Wire, (from + 1.0, lane.bottom()), (to + 1.0, top), pen);
-        self.space.take((from - 1.0, lane.bottom(), to + 3.0, top), Weight::Line);
     }
 
     /// A full bar until the lease is over, and a thin one until the service has noticed.
@@ -85,16 +83,56 @@ impl Drawing<'_> {
             self.rect(Layer::Bar, (over - 2.0, lane.middle() - 4.0), (to - over + 2.0, 8.0), look);
         }
         let (over, to) = (self.x(turn.lease_over), self.x(turn.span.to));
+        if to - over > 64.0 && self.view.form == Form::Wide {
+            let words = labels::unnoticed(self.run.params.service);
+            let note = self.note(
+                words,
+                Near::Beside(to - 4.0, over),
+                lane.bottom() + 14.0,
+                turn.lease_over,
+                Ink::Mute,
+            );
+            self.label(
+                Priority::Spare,
+                Label { wish: Wish { far: 8.0, size: 13, is_bold: false, ..note.wish }, ..note },
+            );
+        }
         let renewals = self.draw_renewals(lane, turn);
         let words = labels::turn(self.run, turn, renewals);
         let label =
             self.in_bar(words, from, over, lane.middle(), Ink::Client(turn.client, Shade::On));
-        let near = Near::Start(from + if to - from < 40.0 { 5.0 } else { 9.0 });
-        let wish = Wish { near, ..label.wish };
-        self.label(
-            Priority::Lock,
-            Label { wish, ground: Ground::OverTears(Ink::of(turn.client)), ..label },
-        );
+        let wish = match to - from < 40.0 {
+            true => Wish {
+                near: Near::Middle((from + over) / 2.0),
+                from,
+                to: over,
+                margin: 0.0,
+                ..label.wish
+            },
+            false => label.wish,
+        };
+        self.label(Priority::Lock, Label { wish, ..label });
+    }
+
+    /// An outline for the part of the first lease that its holder does not use. It stays open if
+    /// it ends outside of the picture.
+    fn draw_unused_lease(&mut self, lane: Lane) {
+        let Some((turn, until)) = self.run.unused_lease() else { return };
+        let (from, to) = (self.x(turn.span.to), self.x(until));
+        let (top, bottom) = (lane.top + 0.5, lane.bottom() - 0.5);
+        let pen = Pen::new(Ink::Client(turn.client, Shade::Edge), 1.0);
+        if self.sees(turn.span.to) {
+            self.line(Layer::Back, (from, top), (to, top), pen);
+            self.line(Layer::Back, (from, bottom), (to, bottom), pen);
+            if to < self.right {
+                self.line(Layer::Back, (to, top), (to, bottom), pen);
+            }
+        }
+        let within = self.run.turns.iter().filter(|later| later.span.from < until);
+        let free = within.map(|later| self.x(later.span.to)).fold(from, f64::max);
+        let label = self.in_bar(labels::unused_lease(turn), free, to, lane.middle(), Ink::Mute);
+        let (wish, shown) = (Wish { is_bold: false, ..label.wish }, Shown::Since(turn.span.to));
+        self.label(Priority::Routine, Label { wish, shown, ..label });
     }
 
     /// Draws a notch for each renewal. Returns how many there are.
@@ -107,7 +145,7 @@ impl Drawing<'_> {
         let renewals: Vec<_> = renewals.copied().collect();
         for &at in self.thinned(&renewals, 12.0, |at| (**at, **at)) {
             let x = self.x(at);
-            self.space.take((x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 3.0), Weight::Solid);
+            self.space.take((x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 2.0), Weight::Solid);
             if self.sees(at) {
                 let corners =
                     [(x - 5.0, lane.top - 1.0), (x + 5.0, lane.top - 1.0), (x, lane.top + 5.0)];
@@ -117,76 +155,76 @@ impl Drawing<'_> {
         renewals.len()
     }
 
-    fn draw_leaderless(&mut self, lane: Lane, fault: &ServiceFault) {
+    /// A band for as long as the service answers nobody.
+    fn draw_down(&mut self, lane: Lane, fault: &ServiceFault) {
         let (from, to) = (self.x(fault.span.from), self.seen_x(fault.span.to));
         if self.sees(fault.span.from) {
             let (at, size) = ((from, lane.top + 4.0), (to - from, lane.height - 8.0));
-            self.rect(Layer::Mark, at, size, Look::fill(Ink::Soft).edge(Ink::Ink, 1.5));
-            self.hatch(Layer::Mark, at, size, Ink::Mute, 8.0);
+            self.rect(Layer::Mark, at, size, DOWN);
         }
-        let area = (from, lane.top, self.x(fault.span.to), lane.bottom());
-        self.space.take(area, Weight::Solid);
+        // The words of this band come before those of the bar below it, which have to stay outside.
+        let end = self.x(fault.span.to);
+        let label = self.in_bar(labels::down(self.run, fault), from, end, lane.middle(), Ink::Ink);
+        self.write(&Label { wish: Wish { size: 13, is_bold: false, ..label.wish }, ..label });
+        self.space.take((from, lane.top, end, lane.bottom()), Weight::Solid);
     }
 
-    /// What happens to the service stands on a pin below the lock.
+    /// What happens to the service stands below the lock. Its sign is on the lane of the one server
+    /// that it hits, or else on a pin before the words.
     pub fn pin(&mut self, fault: &ServiceFault) {
-        let Some(lane) = self.lanes.lock else {
-            return;
-        };
-        let next = self.lanes.clients[0].top;
-        let has_names_above = self.lanes.sizes.has_names_above();
-        let y = if has_names_above { next - 10.0 } else { (lane.bottom() + next) / 2.0 };
+        let lane = self.lanes.lock;
+        let y = (lane.bottom() + self.lanes.clients[0].top) / 2.0 - 2.0;
         let x = self.x(fault.span.from).max(self.left + 7.0).min(self.right - 7.0);
-        let wish = Wish {
-            near: Near::Start(x - 7.0),
-            far: if has_names_above { 26.0 } else { 12.0 },
-            from: self.left,
-            to: self.right,
-            y,
-            size: self.font,
-            is_bold: true,
-            lead: 20.0,
-            margin: 3.0,
-            keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
+        if matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage) {
+            self.draw_down(lane, fault);
+        }
+        let strip = self.strip_of(fault);
+        let words = labels::service_fault(self.run, fault);
+        let note = self.note(words, Near::Start(x - 7.0), y, fault.span.from, Ink::Ink);
+        let lead = if strip.is_some() { 0.0 } else { 20.0 };
+        let placed = self.space.place(&note.words, &Wish { far: 40.0, lead, ..note.wish });
+
+        let sign = match (strip, &placed) {
+            (Some(strip), _) => (x, strip.middle()),
+            (None, Some(placed)) => (placed.x + 7.0, y),
+            (None, None) => (x, y),
         };
-        let placed = self.space.place(&labels::service_fault(self.run, fault), &wish);
         // Without words the sign stands alone, and without room there is only the line.
-        let alone = (x - 8.0, y - 8.0, x + 8.0, y + 8.0);
-        let has_sign = placed.is_some() || self.space.is_free(alone, Weight::Solid);
-        if placed.is_none() && has_sign {
-            self.space.take(alone, Weight::Solid);
+        let area = around(sign, 8.0, 8.0);
+        let has_sign =
+            strip.is_none() && placed.is_some() || self.space.is_free(area, Weight::Solid);
+        if has_sign {
+            self.space.take(area, Weight::Solid);
+        }
+        let line = [(x, lane.top - 3.0), (x, lane.bottom()), sign];
+        if strip.is_none() {
+            self.keep_clear(line[0], line[1]);
         }
         if !self.sees(fault.span.from) {
             return;
         }
-        let sign = placed.as_ref().map_or(x, |placed| placed.x + 7.0);
-        if (sign - x).abs() < 12.0 {
-            self.line(Layer::Mark, (x, lane.top - 3.0), (x, y - 7.0), Pen::new(Ink::Ink, 2.0));
-        } else {
-            let bend = (x, lane.bottom() + 3.0);
-            self.line(Layer::Mark, (x, lane.top - 3.0), bend, Pen::new(Ink::Ink, 2.0));
-            self.line(Layer::Mark, bend, (sign, y), Pen::new(Ink::Ink, 1.5));
+        if strip.is_none() {
+            self.path(Layer::Mark, &line, Pen::new(Ink::Ink, 2.0));
         }
         if let Some(placed) = &placed {
-            let (at, size) = ((placed.x - 2.0, y - 9.0), (placed.width + 4.0, 18.0));
-            self.rect(Layer::Text, at, size, Look::fill(Ink::Paper));
-            self.text(Layer::Text, (placed.x + 20.0, y), &placed.words, self.font, true, Ink::Ink);
+            let (at, size) = ((placed.x - 2.0, y - 8.0), (placed.width + 4.0, 16.0));
+            self.rect(Layer::Wire, at, size, Look::fill(Ink::Paper));
+            self.text(Layer::Text, (placed.x + lead, y), &placed.words, self.font, true, Ink::Ink);
         }
-        if !has_sign {
-            return;
+        if has_sign {
+            self.draw_fault_sign(fault.kind, sign);
         }
-        self.disc(Layer::Top, (sign, y), 7.0, Look::fill(Ink::Paper).edge(Ink::Ink, 2.0));
-        match fault.kind {
-            ServiceFaultKind::ClockJumped | ServiceFaultKind::ClockSlewed(_) => {
-                self.hands((sign, y))
-            }
+    }
+
+    fn draw_fault_sign(&mut self, kind: ServiceFaultKind, at: Point) {
+        self.disc(Layer::Top, at, 7.0, Look::fill(Ink::Paper).edge(Ink::Ink, 2.0));
+        match kind {
+            ServiceFaultKind::ClockJumped | ServiceFaultKind::ClockSlewed(_) => self.hands(at),
             ServiceFaultKind::Leaderless
             | ServiceFaultKind::Promoted
             | ServiceFaultKind::Outage
             | ServiceFaultKind::Revoked
-            | ServiceFaultKind::Restarted => {
-                self.cross((sign, y), 2.6, Pen::new(Ink::Ink, 1.8));
-            }
+            | ServiceFaultKind::Restarted => self.cross(at, 2.6, Pen::new(Ink::Ink, 1.8)),
         }
     }
 
@@ -228,20 +266,14 @@ impl Drawing<'_> {
     }
 
     fn name_conflict(&mut self, overlap: &Overlap, words: Vec<String>) {
-        let lanes = self.outer_lanes(overlap).filter(|_| self.view.form != Form::Thin);
-        let Some([first, last]) = lanes else { return };
+        let Some([first, last]) = self.outer_lanes(overlap) else { return };
         let (from, to) = (self.x(overlap.span.from), self.x(overlap.span.to));
-        let y = if self.lanes.sizes.has_names_above() {
-            last.top - 10.0
-        } else {
-            // A third client may lie between the two, so the words go right above the last.
-            let above =
-                self.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
-            (above.bottom() + last.top) / 2.0
-        };
+        // A third client may lie between the two, so the words go right above the last.
+        let above = self.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
+        let y = (above.bottom() + last.top) / 2.0;
         let note =
             self.note(words, Near::Middle((from + to) / 2.0), y, overlap.span.from, Ink::Bad);
         let wish = Wish { from: from + 3.0, to: to - 3.0, size: 13, margin: 1.0, ..note.wish };
-        self.label(Priority::Conflict, Label { wish, ground: Ground::Own(Ink::BadSoft), ..note });
+        self.label(Priority::Conflict, Label { wish, ground: Ground::Bare, ..note });
     }
 }

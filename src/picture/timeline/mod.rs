@@ -23,6 +23,7 @@ mod servers;
 mod speech;
 mod storage;
 mod time;
+mod veil;
 mod writes;
 
 pub(crate) use comparison::has_same_clients;
@@ -39,6 +40,7 @@ use crate::link::check::Guards;
 use crate::sim::{Duration, Time};
 use placement::Label;
 use speech::Speech;
+use writes::SpareArrow;
 
 /// A picture has one of five forms, by where it stands and how much room it has.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -151,7 +153,6 @@ pub fn draw(run: &Run, view: &View) -> Picture {
 
 fn draw_one(run: &Run, view: &View) -> Picture {
     let mut drawing = Drawing::new(run, view);
-    drawing.draw_tears();
     if view.guards.is_none() {
         drawing.draw_writes();
         drawing.draw_reads();
@@ -161,8 +162,13 @@ fn draw_one(run: &Run, view: &View) -> Picture {
     drawing.draw_idle();
     drawing.draw_overlap();
     drawing.draw_clients();
-    drawing.draw_storage();
+    if run.is_veiled {
+        drawing.draw_veil();
+    } else {
+        drawing.draw_storage();
+    }
     drawing.draw_other_storage();
+    drawing.draw_tears();
     drawing.draw_difference();
     drawing.draw_gap();
     drawing.draw_speech();
@@ -239,4 +245,6 @@ enum Request {
     Pin(ServiceFault),
     /// What a client says.
     Speech(Speech),
+    /// An arrow that gives way to words.
+    Arrow(SpareArrow),
 }

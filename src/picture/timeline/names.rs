@@ -1,99 +1,53 @@
-//! Draws the names of the lanes.
+//! Draws the names of the lanes. They stand left of the time axis, so nothing crosses them.
 
 use super::lanes::Lane;
 use super::{Drawing, Form, Layer};
-use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;
-use crate::picture::shape::Look;
-use crate::text::{capital, check, labels, receiver_name, service_name};
-
-/// The size of names that stand above their lanes, and of what is said below the others.
-const SMALL: i32 = 13;
+use crate::text::{capital, check, check_word, labels, receiver_name, service_name};
 
 impl Drawing<'_> {
     pub fn draw_names(&mut self) {
-        let params = &self.run.params;
-        let service = service_name(params.service);
-        if let Some(lane) = self.lanes.lock {
-            let meaning = match self.run.servers() {
-                Some(servers) if self.lanes.sizes.has_names_above() => {
-                    format!("{service}, {servers} servers")
-                }
-                _ => service.into(),
-            };
-            if !self.run.is_about_servers() || self.lanes.sizes.has_names_above() {
-                let name = if self.view.form == Form::Thin { "Lock" } else { "Lock service" };
-                self.name(lane, name, &meaning, 10.0);
-            }
+        if !self.run.is_about_servers() {
+            self.name(self.lanes.lock, "Lock service", &[service_name(self.run.params.service)]);
         }
         for client in &self.run.clients {
-            // A pin below the lock needs the room above the first client.
-            let is_short = self.lanes.sizes.has_names_above()
-                && !self.run.service_faults.is_empty()
-                && client.id.index() == 0;
-            let name =
-                if is_short { client.id.to_string() } else { format!("Client {}", client.id) };
-            self.name(self.lanes.client(client.id), &name, "", 10.0);
+            self.name(self.lanes.client(client.id), &format!("Client {}", client.id), &[]);
         }
         self.name_storage();
     }
 
     pub fn name_storage(&mut self) {
-        if let Some(guards) = self.view.guards {
-            let (name, meaning) = labels::lane_of(guards, self.run.setup().check.policy());
-            return self.name(self.lanes.storage, name, meaning, 19.0);
+        let (lane, policy) = (self.lanes.storage, self.run.setup().check.policy());
+        match self.view.guards {
+            Some(guards) => {
+                let (name, meaning) = labels::lane_of(guards, policy);
+                self.name(lane, name, &[meaning]);
+            }
+            None => {
+                let name = capital(receiver_name(self.run.params.workload));
+                self.name(lane, &name, &[check(policy), check_word(policy)]);
+            }
         }
-        let check = check(self.run.setup().check.policy());
-        self.name(
-            self.lanes.storage,
-            &capital(receiver_name(self.run.params.workload)),
-            check,
-            19.0,
-        );
     }
 
-    fn name(&mut self, lane: Lane, name: &str, meaning: &str, above: f64) {
-        if self.lanes.sizes.has_names_above() {
-            return self.name_above(lane.top - above, name, meaning);
-        }
-        let size = if self.view.form == Form::Thin { SMALL } else { self.font };
-        if meaning.is_empty() || self.view.form == Form::Thin {
-            return self.text(Layer::Text, (0.0, lane.middle()), name, size, true, Ink::Ink);
-        }
-        self.text(Layer::Text, (0.0, lane.middle() - 8.0), name, size, true, Ink::Ink);
-        self.text(Layer::Text, (0.0, lane.middle() + 9.0), meaning, SMALL, false, Ink::Mute);
-    }
+    /// A name, and below it the first of its `meanings` that fits. A narrow picture has only the
+    /// first word of a long name.
+    pub fn name(&mut self, lane: Lane, name: &str, meanings: &[&str]) {
+        let is_roomy = matches!(self.view.form, Form::Wide | Form::Low);
+        let (size, small) = if is_roomy { (self.font, 13) } else { (12, 11) };
+        let room = self.lanes.sizes.gutter;
+        let word = name.split(' ').next().unwrap_or(name);
+        let fits = |(words, size): &(&str, i32)| is_roomy || width(words, *size, false) < room;
+        let (name, size) =
+            [(name, size), (word, size)].into_iter().find(fits).unwrap_or((word, small));
 
-    fn name_above(&mut self, y: f64, name: &str, meaning: &str) {
-        // The arrow of the first read passes left of the names.
-        let is_crossed = y > self.lanes.clients[0].top;
-        let arrow = self.run.reads.first().map(|read| self.x(read.heard).max(self.left + 4.0));
-        let left = arrow.filter(|&x| is_crossed && x < 40.0).map_or(self.left, |x| x + 8.0);
-        let length = width(name, SMALL, true);
-        self.space.take((left, y - 8.0, left + length, y + 7.0), Weight::Solid);
-        let ground = (left - 1.0, y - 7.0);
-        self.rect(Layer::Text, ground, (length, 13.0), Look::fill(Ink::Paper));
-        self.text(Layer::Text, (left, y), name, SMALL, true, Ink::Ink);
-        if meaning.is_empty() {
-            return;
-        }
-        let wish = Wish {
-            near: Near::Start(left + length + 1.0),
-            far: 2.0,
-            from: left,
-            to: self.right,
-            y,
-            size: SMALL,
-            is_bold: false,
-            lead: 0.0,
-            margin: 0.0,
-            keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
-        };
-        if let Some(placed) = self.space.place(&[meaning.into()], &wish) {
-            let ground = (placed.x - 1.0, y - 7.0);
-            self.rect(Layer::Text, ground, (placed.width, 13.0), Look::fill(Ink::Paper));
-            self.text(Layer::Text, (placed.x, y), &placed.words, SMALL, false, Ink::Mute);
+        let meaning = meanings.iter().find(|it| !it.is_empty() && fits(&(it, small)));
+        let meaning = meaning.filter(|_| lane.height >= 22.0);
+        let half = meaning.map_or(0.0, |_| f64::from(size) * 0.56);
+        self.text(Layer::Text, (0.0, lane.middle() - half), name, size, is_roomy, Ink::Ink);
+        if let Some(meaning) = meaning {
+            self.text(Layer::Text, (0.0, lane.middle() + half), meaning, small, false, Ink::Mute);
         }
     }
 }

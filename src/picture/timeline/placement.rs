@@ -1,7 +1,7 @@
 //! Places the words of a picture, once everything else has its place.
 
 use super::{Drawing, Layer, Priority, Request};
-use crate::picture::collision::{Near, Placed, Weight, Wish};
+use crate::picture::collision::{Near, Placed, Wish};
 use crate::picture::metrics::width;
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point};
@@ -31,12 +31,11 @@ pub enum Shown {
 /// What is drawn behind words.
 #[derive(Clone, Copy)]
 pub enum Ground {
-    /// Nothing, unless they cover a line.
+    /// Nothing at all.
     Bare,
     /// A ground of their own.
     Own(Ink),
-    /// The colour of their bar, where that is torn or a line crosses it.
-    OverTears(Ink),
+
     /// The colour of a piece of a bar, between two columns. It fills that piece, unless the piece
     /// is much wider than the words.
     Piece(Ink, f64, f64),
@@ -66,7 +65,6 @@ impl Drawing<'_> {
             is_bold: true,
             lead: 0.0,
             margin: 3.0,
-            keeps_off: &[Weight::Tear, Weight::Solid],
         };
         Label { words, wish, ink, shown: Shown::WithBar, ground: Ground::Bare, sign: None }
     }
@@ -83,9 +81,15 @@ impl Drawing<'_> {
             is_bold: true,
             lead: 0.0,
             margin: 3.0,
-            keeps_off: &[Weight::Line, Weight::Tear, Weight::Solid],
         };
-        Label { words, wish, ink, shown: Shown::Since(since), ground: Ground::Bare, sign: None }
+        Label {
+            words,
+            wish,
+            ink,
+            shown: Shown::Since(since),
+            ground: Ground::Own(Ink::Paper),
+            sign: None,
+        }
     }
 
     /// Asks for room.
@@ -106,11 +110,13 @@ impl Drawing<'_> {
                 Request::Label(label) => self.write(&label),
                 Request::Pin(fault) => self.pin(&fault),
                 Request::Speech(speech) => self.say(&speech),
+                Request::Arrow(arrow) => self.draw_spare_arrow(arrow),
             }
         }
     }
 
-    fn write(&mut self, label: &Label) {
+    /// Places words at once, before all that have asked for room.
+    pub fn write(&mut self, label: &Label) {
         let Some(placed) = self.space.place(&label.words, &label.wish) else {
             return;
         };
@@ -127,13 +133,7 @@ impl Drawing<'_> {
                 Some((ink, box_at(from + 1.0, to - from - 2.0)))
             }
             Ground::Piece(ink, ..) => Some((ink, box_at(placed.x - 4.0, length + 8.0))),
-            Ground::OverTears(ink) if placed.is_over => {
-                Some((ink, box_at(placed.x - 4.0, placed.width + 8.0)))
-            }
-            Ground::Bare if placed.is_over && !matches!(label.shown, Shown::WithBar) => {
-                Some((Ink::Paper, box_at(placed.x - 3.0, placed.width + 6.0)))
-            }
-            Ground::OverTears(_) | Ground::Bare => None,
+            Ground::Bare => None,
         };
         if let Some((ink, (at, size))) = ground {
             self.round_rect(Layer::Text, at, size, 3.0, Look::fill(ink));

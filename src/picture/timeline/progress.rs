@@ -34,7 +34,7 @@ impl Drawing<'_> {
         let size = (self.seen_x(span.to) - from, lane.height - 4.0);
         self.rect(Layer::Bar, (from, lane.top + 2.0), size, Look::fill(ghost));
         let label = self.in_bar(words, from, self.x(span.to), lane.middle(), Ink::Ink);
-        self.label(Priority::Fault, Label { ground: Ground::OverTears(ghost), ..label });
+        self.label(Priority::Fault, label);
     }
 
     /// A ground behind the clients while none of them works. It is red if that is a harm.

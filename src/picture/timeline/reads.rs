@@ -42,19 +42,20 @@ impl Drawing<'_> {
             let to = first_save.map_or(self.right, |saved| self.x(saved.at));
             let note = self.note(labels::read(read), near, y, read.heard, ink);
             let wish = Wish { far: 40.0, to, size: self.font - 1, margin: 1.0, ..note.wish };
-            let ground = if is_inside { Ground::OverTears(Ink::Soft) } else { Ground::Bare };
-            self.label(Priority::Lock, Label { wish, ground, ..note });
+            self.label(Priority::Lock, Label { wish, ground: Ground::Bare, ..note });
         }
     }
 
     /// A dot, or a disc with the token that the read shows. Returns its radius.
     fn draw_foot(&mut self, read: &Read, (x, y): (f64, f64)) -> f64 {
         let radius = self.lanes.sizes.disc;
-        let center = (x.max(self.left + radius), y);
-        let area = around(center, radius, radius);
-        match read.token.filter(|_| self.space.is_free(area, Weight::Solid)) {
-            Some(token) => {
-                self.space.take(area, Weight::Solid);
+        // The disc of a write can be in the way. Then this one stands left of its arrow.
+        let centers = [x, x - radius].map(|x| (x.max(self.left + radius), y));
+        let is_free =
+            |center: &_| self.space.is_free(around(*center, radius, radius), Weight::Solid);
+        match read.token.zip(centers.into_iter().find(is_free)) {
+            Some((token, center)) => {
+                self.space.take(around(center, radius, radius), Weight::Solid);
                 if self.sees(read.heard) {
                     self.token(read.client, center, radius, &token.to_string(), false);
                 }

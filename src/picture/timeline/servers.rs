@@ -1,9 +1,10 @@
 //! Draws the servers of Redlock, as thin strips or as lanes.
 
 use super::lanes::Lane;
+use super::lock::DOWN;
 use super::placement::{Ground, Label};
 use super::{Drawing, Layer, Priority};
-use crate::analysis::run::{ServerKey, ServiceFaultKind, Turn};
+use crate::analysis::run::{ServerKey, ServiceFault, ServiceFaultKind, Turn};
 use crate::picture::collision::{Near, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen};
@@ -34,8 +35,7 @@ impl Drawing<'_> {
             for upset in run.service_faults.iter().filter(|upset| upset.server == server) {
                 if upset.kind == ServiceFaultKind::Restarted && self.sees(upset.span.from) {
                     let (from, to) = (self.x(upset.span.from), self.seen_x(upset.span.to));
-                    let look = Look::fill(Ink::Soft).edge(Ink::Mute, 1.0);
-                    self.rect(Layer::Bar, (from, top + 1.2), (to - from, strip - 2.4), look);
+                    self.rect(Layer::Bar, (from, top + 1.2), (to - from, strip - 2.4), DOWN);
                 }
             }
         }
@@ -44,38 +44,56 @@ impl Drawing<'_> {
         }
     }
 
-    /// Without a margin for names, it stands at the right end of the lane.
     fn name_server(&mut self, server: ServerId, y: f64) {
         let name = server_name(server, self.run.setup());
-        if !self.lanes.sizes.has_names_above() {
-            return self.text(Layer::Text, (0.0, y), &name, SMALL, true, Ink::Ink);
-        }
-        let note = self.note(vec![name], Near::Start(self.right), y, Time::ZERO, Ink::Ink);
-        let wish = Wish { size: SMALL, is_bold: false, ..note.wish };
-        self.label(Priority::Harm, Label { wish, ground: Ground::Own(Ink::Paper), ..note });
+        self.text(Layer::Text, (0.0, y), &name, SMALL, false, Ink::Ink);
     }
 
-    /// Hatches a server's lane for as long as a client cannot reach it.
+    /// The lane of the server that a fault hits, if there are several and it hits only one.
+    pub fn strip_of(&self, fault: &ServiceFault) -> Option<Lane> {
+        let is_of_all = matches!(fault.kind, ServiceFaultKind::Outage | ServiceFaultKind::Revoked);
+        let height = self.lanes.lock.height / self.run.servers().filter(|_| !is_of_all)? as f64;
+        Some(Lane { top: self.lanes.lock.top + fault.server.index() as f64 * height, height })
+    }
+
+    /// A black line along a server for as long as a client cannot reach it, as above a client that
+    /// is cut off from all.
     fn draw_unreachable(&mut self, server: ServerId, lane: Lane) {
         let run = self.run;
         for client in run.tries() {
             for cut in client.cuts.iter().filter(|cut| cut.server == Some(server)) {
                 let (id, from) = (client.id, self.x(cut.span.from));
-                let size = (self.seen_x(cut.span.to) - from, lane.height);
-                self.hatch(Layer::Back, (from, lane.top), size, Ink::Client(id, Shade::Frost), 7.0);
-                // Shorter words are better than words over another client's key.
-                let keys = run.keys.iter().filter(|key| key.server == server);
-                let to = keys.map(|key| self.x(key.span.from)).find(|&x| x > from + 64.0);
+                if self.sees(cut.span.from) {
+                    let ends = [from, self.seen_x(cut.span.to)].map(|x| (x, lane.middle()));
+                    self.path(Layer::Back, &ends, Pen::new(Ink::Ink, 3.0));
+                }
+                // The words stand in the first gap between two keys that is wide enough.
+                let keys = || {
+                    run.keys
+                        .iter()
+                        .filter(|key| key.server == server && key.span.to > cut.span.from)
+                };
+                let starts = [from].into_iter().chain(keys().map(|key| self.x(key.span.to)));
+                let ends = keys().map(|key| self.x(key.span.from)).chain([self.right]);
+                let Some((from, to)) = starts.zip(ends).find(|(from, to)| to - from > 64.0) else {
+                    continue;
+                };
                 let words = labels::unreachable(id);
-                let ink = Ink::Client(id, Shade::Edge);
-                let note =
-                    self.note(words, Near::Start(from + 4.0), lane.middle(), cut.span.from, ink);
-                let wish =
-                    Wish { size: SMALL, is_bold: false, to: to.unwrap_or(self.right), ..note.wish };
-                self.label(
-                    Priority::Fault,
-                    Label { wish, ground: Ground::Own(Ink::Paper), ..note },
+                let note = self.note(
+                    words,
+                    Near::Start(from + 4.0),
+                    lane.middle(),
+                    cut.span.from,
+                    Ink::Ink,
                 );
+                let wish = Wish {
+                    size: SMALL,
+                    is_bold: false,
+                    from,
+                    to: to.min(self.x(cut.span.to)),
+                    ..note.wish
+                };
+                self.label(Priority::Fault, Label { wish, ..note });
             }
         }
     }
@@ -106,6 +124,12 @@ impl Drawing<'_> {
             };
             let size = ((right - left).max(least) - 0.7, strip - 2.4);
             self.rect(Layer::Bar, (left + 0.7, top + 1.2), size, look);
+            if !has_majority && self.run.is_about_servers() {
+                let words = labels::key(key.client);
+                let label = self.in_bar(words, left, self.x(to), top + strip / 2.0, Ink::Ink);
+                let wish = Wish { size: SMALL, is_bold: false, ..label.wish };
+                self.label(Priority::Routine, Label { wish, ..label });
+            }
         }
     }
 
@@ -147,10 +171,9 @@ impl Drawing<'_> {
             None => return,
         };
         let client = turn.client;
-        let (mut words, to) = (labels::majority(turn, run.setup()), self.x(end));
+        let (words, to) = (labels::majority(run, turn), self.x(end));
         let ink = Ink::Client(client, Shade::On);
         if run.is_about_servers() {
-            words.remove(0);
             let middle = (last - count / 2) as f64 + 0.5;
             let label = self.in_bar(words, from, to, lane.top + strip * middle, ink);
             return self.label(

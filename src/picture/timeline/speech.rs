@@ -59,6 +59,12 @@ impl Drawing<'_> {
             is_wrong: false,
             is_minor: false,
         };
+        if run.is_veiled {
+            let (_, is_saved) = run
+                .last_answer()
+                .filter(|&(at, _)| client.answered == Some(at) && self.sees(at))?;
+            return Some(says(if is_saved { Thought::Saved } else { Thought::Refused }));
+        }
         let now = self.now();
         let is_stuck = run.trace.outcome.waiting.contains(&client.id) && self.sees(run.end);
         let Some(got) = client.got.filter(|&got| self.sees(got)) else {
@@ -156,7 +162,7 @@ impl Drawing<'_> {
                 self.right,
                 lane.middle() + height / 2.0,
             );
-            if self.space.is_free(area, Weight::Solid) {
+            if self.space.is_free(area, Weight::Line) {
                 self.space.take(area, Weight::Solid);
                 self.bubble(area, labels::speech(speech.thought)[0], Ink::Bad);
             }
@@ -172,7 +178,7 @@ impl Drawing<'_> {
             let area = (left, top, left + length(words), top + height);
             // What is still to come may be covered: it is not there yet.
             let is_ahead = self.now().is_some() && end > self.edge() - 2.0;
-            if area.2 <= self.right + 1.0 && (is_ahead || self.space.is_free(area, Weight::Solid)) {
+            if area.2 <= self.right + 1.0 && (is_ahead || self.space.is_free(area, Weight::Line)) {
                 self.space.take((left - 6.0, top, area.2, area.3), Weight::Solid);
                 self.bubble(area, words, ink);
                 let tip = (end + 4.0, lane.middle());
@@ -187,7 +193,7 @@ impl Drawing<'_> {
     }
 
     fn say_above(&mut self, lane: Lane, speech: &Speech, end: f64, ink: Ink) {
-        let height = (self.lanes.sizes.gap - 6.0).min(20.0);
+        let height = (self.lanes.sizes.gap - 6.0).min(f64::from(self.font) * 4.0 / 3.0);
         let top = lane.top - height - 6.0;
         let tip = (end - 3.0).max(self.left + 12.0).min(self.right - 12.0);
         for words in labels::speech(speech.thought) {
@@ -197,7 +203,7 @@ impl Drawing<'_> {
                 let left = left.max(self.left).min(most);
                 let area = (left, top, left + length, top + height);
                 let covers_tip = tip - 5.0 >= left && tip + 5.0 <= left + length;
-                if !covers_tip || !self.space.is_free(area, Weight::Solid) {
+                if !covers_tip || !self.space.is_free(area, Weight::Line) {
                     continue;
                 }
                 self.space.take((left, top, area.2, area.3 + 5.0), Weight::Solid);

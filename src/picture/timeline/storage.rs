@@ -1,14 +1,14 @@
 //! Draws the storage: a block for each client’s data. Lost data breaks into pieces.
 
 use super::drawing::rim;
-use super::placement::{Ground, Label, Shown, Sign};
+use super::placement::{Label, Shown, Sign};
 use super::{Drawing, Layer, Priority};
 use crate::analysis::run::{NEVER, Refused, Saved};
 use crate::link::check::Guards;
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point};
-use crate::sim::{ClientId, WorkloadKind};
+use crate::sim::{ClientId, Policy, WorkloadKind};
 use crate::text::labels;
 
 /// A piece that falls out of a part that is hit.
@@ -115,14 +115,13 @@ impl Drawing<'_> {
                 }
             }
             if height >= f64::from(self.font) {
-                let words = labels::line(part, saved.parts.len() == 1 && !saved.lost.is_empty());
+                let version = (run.params.storage == Policy::Conditional).then_some(saved.version);
+                let words =
+                    labels::line(part, saved.parts.len() == 1 && !saved.lost.is_empty(), version);
                 let to = to - if hit.is_some() { 10.0 } else { 0.0 };
                 let ink = Ink::Client(part, Shade::On);
                 let label = self.in_bar(words, from, to, top + height / 2.0, ink);
-                self.label(
-                    Priority::Detail,
-                    Label { ground: Ground::OverTears(Ink::of(part)), ..label },
-                );
+                self.label(Priority::Detail, label);
             }
         }
         if let Some(next) = hit {
@@ -189,11 +188,13 @@ impl Drawing<'_> {
     fn draw_pieces(&mut self, hit: &Saved, x: f64, end: f64, progress: f64) {
         let (lane, floor) = (self.lanes.storage, self.lanes.sizes.floor);
         let spread = spread(end - x);
+        // Leaders overwrite each other in turn, and only the last loss is drawn.
+        let victims = if self.run.repeats() { self.run.losers() } else { hit.lost.clone() };
         let size = (lane.height * 0.58).clamp(17.0, 36.0) * spread.max(0.85);
         let fallen = progress * progress * (2.2 - 1.2 * progress);
         let hop = (progress * std::f64::consts::PI).sin();
         for (number, piece) in PIECES.iter().enumerate() {
-            let client = hit.lost[number % hit.lost.len()];
+            let client = victims[number % victims.len()];
             let (sine, cosine) = (piece.turn * fallen).to_radians().sin_cos();
             let size = piece.size * size;
             let number = number as f64;

@@ -1,13 +1,14 @@
 //! Draws the time axis and the line for the present moment.
 
+use super::lanes::Lane;
 use super::{Drawing, Layer};
 use crate::link::FIRST_IN_MINUTES;
-use crate::picture::collision::Weight;
+use crate::picture::collision::{Area, Weight};
 use crate::picture::metrics::width;
 use crate::picture::palette::Ink;
-use crate::picture::shape::{Look, Pen, Point};
+use crate::picture::shape::{Look, Pen, Point, Shape};
 use crate::sim::Time;
-use crate::text::instant;
+use crate::text::{exact, instant};
 
 const MINUTE: u64 = 60_000_000;
 const HOUR: u64 = 60 * MINUTE;
@@ -42,29 +43,51 @@ const STEPS: [u64; 22] = [
 const SIZE: i32 = 12;
 
 impl Drawing<'_> {
-    /// Where time is torn out, there is a strip of bare paper through all lanes.
+    /// Where time is torn out, a strip of bare paper cuts each lane in which something lasts.
     pub fn draw_tears(&mut self) {
-        let (top, bottom) = (self.lanes.sizes.top - 7.0, self.lanes.bottom() + 7.0);
         for (left, right) in self.axis.tears().collect::<Vec<_>>() {
             let (left, right) = (self.left + left, self.left + right);
-            self.space.take((left - 1.0, 0.0, right + 1.0, self.lanes.axis + 30.0), Weight::Tear);
-            if left > self.edge() {
-                continue;
+            // An empty storage keeps its room for what the clients read.
+            let is_empty = !self.run.repeats()
+                && self.run.saved.first().is_none_or(|it| self.x(it.at) > right);
+            let storage = self.lanes.storage;
+            for lane in self.lanes.all().into_iter().filter(|lane| !is_empty || *lane != storage) {
+                let area = (left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
+                self.space.take(area, Weight::Line);
+                if self.is_crossed(lane, (left + right) / 2.0) {
+                    self.draw_tear(area);
+                }
             }
-            let edge = |x: f64| {
-                let teeth = ((bottom - top) / 9.0).ceil() as u32;
-                let tooth = move |tooth: u32| {
-                    let side = if tooth.is_multiple_of(2) { -2.5 } else { 2.5 };
-                    (x + side, top + f64::from(tooth) * 9.0)
-                };
-                (0..teeth).map(tooth).chain([(x, bottom)]).collect::<Vec<Point>>()
+        }
+    }
+
+    /// Whether a bar or a ground covers a lane at a column.
+    fn is_crossed(&self, lane: Lane, x: f64) -> bool {
+        let crosses = |shape: &Shape| {
+            let Shape::Area { corners, .. } = shape else { return false };
+            let reaches = |beyond: &dyn Fn(&Point) -> bool| corners.iter().any(beyond);
+            reaches(&|it| it.0 < x)
+                && reaches(&|it| it.0 > x)
+                && reaches(&|it| it.1 < lane.bottom())
+                && reaches(&|it| it.1 > lane.top)
+        };
+        self.layers[..Layer::Tear as usize].iter().flatten().any(crosses)
+    }
+
+    fn draw_tear(&mut self, (left, top, right, bottom): Area) {
+        let teeth = ((bottom - top) / 8.0).round();
+        let edge = |x: f64| {
+            let tooth = move |tooth: u32| {
+                let side = if tooth.is_multiple_of(2) { -2.0 } else { 2.0 };
+                (x + side, top + (bottom - top) * f64::from(tooth) / teeth)
             };
-            let edges = [edge(left + 2.0), edge(right - 2.0)];
-            let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
-            self.area(Layer::Tear, around, Look::fill(Ink::Paper));
-            for edge in &edges {
-                self.path(Layer::Tear, edge, Pen::new(Ink::Mute, 1.0));
-            }
+            (0..=teeth as u32).map(tooth).collect::<Vec<Point>>()
+        };
+        let edges = [edge(left + 4.0), edge(right - 4.0)];
+        let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
+        self.area(Layer::Tear, around, Look::fill(Ink::Paper));
+        for edge in &edges {
+            self.path(Layer::Tear, edge, Pen::new(Ink::Mute, 1.0));
         }
     }
 
@@ -94,7 +117,7 @@ impl Drawing<'_> {
 
     fn draw_marks(&mut self, y: f64, tears: &[(f64, f64)]) {
         let is_wide = |&&step: &&u64| {
-            let least = match self.lanes.sizes.has_names_above() {
+            let least = match self.axis.width() < 400.0 {
                 true if step < 1_000_000 => 44.0,
                 true => 30.0,
                 false => 62.0,
@@ -124,7 +147,8 @@ impl Drawing<'_> {
         for (at, unit) in
             minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
         {
-            let words = if is_long { instant(at) } else { format!("{at}{unit}") };
+            let words = if is_long { self.long_mark(at) } else { Some(format!("{at}{unit}")) };
+            let Some(words) = words else { continue };
             let (x, length) = (self.x(at), width(&words, SIZE, false));
             let left = (x - length / 2.0).min(self.right - length).max(self.left);
             let right = left + length;
@@ -139,14 +163,26 @@ impl Drawing<'_> {
         }
     }
 
+    /// The words of a mark in a long run. Seconds count from the whole minute before them, if no tear
+    /// lies between.
+    fn long_mark(&self, at: Time) -> Option<String> {
+        let minute = Time::from_micros(at.as_micros() / MINUTE * MINUTE);
+        if at == minute || at < Time::ZERO + FIRST_IN_MINUTES {
+            return Some(instant(at));
+        }
+        match self.axis.whole().any(|(from, to)| from <= minute && at <= to) {
+            true => Some(["+", &exact(at.since(minute))].concat()),
+            false => (at.as_micros() < HOUR).then(|| instant(at)),
+        }
+    }
+
     /// While the story is told, a line ends what has happened so far.
     pub fn draw_now(&mut self) {
         let Some(now) = self.now() else {
             return;
         };
         let x = self.x(now);
-        let lanes = self.lanes.lock.iter().chain(&self.lanes.clients).chain([&self.lanes.storage]);
-        for lane in lanes.chain(&self.lanes.other_storage).copied().collect::<Vec<_>>() {
+        for lane in self.lanes.all() {
             let (top, bottom) = ((x, lane.top - 2.0), (x, lane.bottom() + 2.0));
             self.line(Layer::Mark, top, bottom, Pen::new(Ink::Mute, 1.5));
         }
@@ -166,10 +202,7 @@ impl Drawing<'_> {
         };
         let client = self.lanes.client(message.client);
         let (from, to) = if message.is_grant {
-            let Some(lock) = self.lanes.lock else {
-                return;
-            };
-            (lock.bottom(), client.top)
+            (self.lanes.lock.bottom(), client.top)
         } else {
             (client.bottom(), self.lanes.storage.top)
         };

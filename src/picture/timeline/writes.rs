@@ -3,13 +3,21 @@
 use super::drawing::{along, rim};
 use super::lanes::Lane;
 use super::placement::{Ground, Label};
-use super::{Drawing, Layer, Priority};
+use super::{Drawing, Layer, Priority, Request};
 use crate::analysis::run::Arrival;
 use crate::picture::collision::{Near, Weight, Wish};
 use crate::picture::palette::{Ink, Shade};
 use crate::picture::shape::{Look, Pen, Point, Shape, Text};
 use crate::sim::{ClientId, Time};
 use crate::text::{carried, labels};
+
+/// The arrow of an ordinary write, among many like it.
+#[derive(Clone, Copy)]
+pub struct SpareArrow {
+    client: ClientId,
+    sent: Time,
+    arrived: Time,
+}
 
 impl Drawing<'_> {
     pub fn draw_writes(&mut self) {
@@ -24,6 +32,20 @@ impl Drawing<'_> {
             }
         }
         self.draw_discs(&arrivals);
+    }
+
+    /// Asks for an arrow that only repeats others. It is left out where it would cross words.
+    pub fn spare_arrow(&mut self, client: ClientId, sent: Time, arrived: Time) {
+        self.ask(Priority::Spare, Request::Arrow(SpareArrow { client, sent, arrived }));
+    }
+
+    pub fn draw_spare_arrow(&mut self, SpareArrow { client, sent, arrived }: SpareArrow) {
+        let from = (self.x(sent), self.lanes.client(client).bottom());
+        let to = (self.x(arrived), self.lanes.storage.top);
+        let area = (from.0 - 2.0, from.1 + 1.0, to.0 + 2.0, to.1 - 1.0);
+        if self.sees(arrived) && self.space.is_free(area, Weight::Solid) {
+            self.arrow(from, to, Pen::new(Ink::Client(client, Shade::Edge), 1.2));
+        }
     }
 
     /// How far before the storage an arrow ends, so that its disc does not hide its head.
@@ -77,7 +99,7 @@ impl Drawing<'_> {
             let words = labels::slow_write(client, route);
             let note = self.note(words, Near::Start(x + 14.0), y, arrival.write.sent, Ink::Ink);
             let wish = Wish { far: 120.0, ..note.wish };
-            self.label(Priority::Conflict, Label { wish, ground: Ground::Own(Ink::Paper), ..note });
+            self.label(Priority::Conflict, Label { wish, ..note });
         }
     }
 
@@ -85,7 +107,16 @@ impl Drawing<'_> {
     fn draw_discs(&mut self, arrivals: &[Arrival]) {
         let radius = self.lanes.sizes.disc;
         let x = |at: Time| self.x(at).max(self.left + radius - 1.0).min(self.right - radius + 1.0);
-        let places: Vec<f64> = arrivals.iter().map(|arrival| x(arrival.at)).collect();
+        let mut places: Vec<f64> = arrivals.iter().map(|arrival| x(arrival.at)).collect();
+        // A disc that would only just touch the next one steps aside, and still covers its arrow.
+        for index in (1..places.len()).rev() {
+            let aside = places[index] - radius * 2.0 - 1.1;
+            if (0.0..radius * 0.7).contains(&(places[index - 1] - aside))
+                && aside > self.left + radius
+            {
+                places[index - 1] = aside;
+            }
+        }
         let weight = |index: usize| (arrivals[index].is_decisive, index);
         let is_dot = |index: usize| {
             let hides = |other: usize| {
@@ -148,7 +179,7 @@ impl Drawing<'_> {
     /// What is said of a write that hit nothing, or of one that was refused.
     pub fn below_storage(&self, words: Vec<String>, near: Near, arrival: Time) -> Label {
         let y = self.lanes.storage.bottom() + self.lanes.sizes.floor / 2.0;
-        self.note(words, near, y, arrival, Ink::Ink)
+        Label { ground: Ground::Bare, ..self.note(words, near, y, arrival, Ink::Ink) }
     }
 }
 

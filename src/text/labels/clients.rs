@@ -32,7 +32,7 @@ pub fn frozen(length: Duration) -> Forms {
 
 /// A frozen client whose lock is gone.
 pub fn lock_lost() -> Forms {
-    forms(["has lost the lock", "lock lost"])
+    forms(["has lost the lock", "lock lost", "no lock"])
 }
 
 /// What a client does while it has the lock.
@@ -170,4 +170,13 @@ pub fn speech(thought: Thought) -> &'static [&'static str] {
 /// A client whose library keeps a lock that it could not release.
 pub fn leaking() -> Forms {
     forms(["its release failed, its library keeps the lock", "its release failed", "no release"])
+}
+
+/// A client that looks at its lease before it writes, and finds it good.
+pub fn check_passed(client: ClientId) -> Forms {
+    vec![
+        format!("{client} checks its lease: still good"),
+        "lease still good".into(),
+        "checked".into(),
+    ]
 }

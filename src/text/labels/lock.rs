@@ -3,7 +3,7 @@
 use super::{Forms, forms};
 use crate::analysis::Run;
 use crate::analysis::run::{Casualty, NEVER, Overlap, ServiceFault, ServiceFaultKind, Turn};
-use crate::sim::{ClientId, Duration, Setup, WorkloadKind};
+use crate::sim::{ClientId, Duration, Ended, ServiceKind, Setup, WorkloadKind};
 use crate::text::names::{clients, server_name, service_name};
 use crate::text::phrases::{about, number, seconds};
 
@@ -22,13 +22,10 @@ pub fn held_back(length: Duration) -> Forms {
 /// Shorter forms leave out the lease first, because the sentence above the picture has it too.
 pub fn turn(run: &Run, turn: &Turn, renewals: usize) -> Forms {
     let client = turn.client;
-    let lease = run.setup().granted_lease().finite();
-    let lease = lease.map_or("no expiry".into(), |it| format!("lease of {}", seconds(it)));
+    let token = run.checked_token(turn).map(|token| format!("token {token}"));
+    let parts = [Some(client.to_string()), token, lease(run, turn)];
+    let full = parts.into_iter().flatten().collect::<Vec<String>>().join(", ");
     let mut words = Vec::new();
-    let full = match run.checked_token(turn) {
-        Some(token) => format!("{client}, token {token}, {lease}"),
-        None => format!("{client}, {lease}"),
-    };
     match renewals {
         0 => {}
         1 => words.push(format!("{full}, renewed once")),
@@ -63,7 +60,7 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
     match fault.kind {
         ServiceFaultKind::ClockJumped => vec![
             format!("the clock of {server} jumps ahead{}", effects[0]),
-            format!("one server’s clock jumps{}", effects[1]),
+            format!("{server}’s clock jumps{}", effects[1]),
             format!("clock jumps{}", effects[1]),
             "clock jumps".into(),
         ],
@@ -87,7 +84,12 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
         },
         ServiceFaultKind::Leaderless if fault.span.to == NEVER => forms(["no leader"]),
         ServiceFaultKind::Leaderless => {
-            vec![format!("no leader for {}", seconds(fault.span.length())), "no leader".into()]
+            let length = seconds(fault.span.length());
+            vec![
+                format!("failover: another server takes over after {length}"),
+                format!("a failover of {length}"),
+                "failover".into(),
+            ]
         }
         ServiceFaultKind::Outage if fault.span.to == NEVER => {
             vec![format!("{service} is down"), "down".into()]
@@ -124,16 +126,54 @@ pub fn unreachable(id: ClientId) -> Forms {
     vec![format!("{id} cannot reach it"), format!("{id} cut off")]
 }
 
-/// The keys with which a turn begins. The longest form has the lease.
-pub fn majority(turn: &Turn, setup: &Setup) -> Forms {
-    let (client, of) = (turn.client, format!("{} of {}", turn.servers, setup.servers()));
-    let lease = seconds(setup.granted_lease());
-    vec![
-        format!("{client} has {of} servers, lease of {lease}"),
-        format!("{client} has {of} servers"),
-        format!("{client}: {of}"),
-        client.to_string(),
-    ]
+/// The keys with which a turn begins.
+pub fn majority(run: &Run, turn: &Turn) -> Forms {
+    let (client, of) = (turn.client, format!("{} of {}", turn.servers, run.setup().servers()));
+    let lease = lease(run, turn).map(|lease| format!("{client} has {of} servers, {lease}"));
+    let others =
+        [format!("{client} has {of} servers"), format!("{client}: {of}"), client.to_string()];
+    lease.into_iter().chain(others).collect()
+}
+
+/// A key on one of several servers, while its client has no majority.
+pub fn key(client: ClientId) -> Forms {
+    vec![format!("{client}’s key"), client.to_string()]
+}
+
+/// The part of a lease that is left when its turn ends.
+pub fn unused_lease(turn: &Turn) -> Forms {
+    let client = turn.client;
+    match turn.why {
+        Some(Ended::Released) => vec![
+            format!("{client} gave the rest of its lease back"),
+            format!("unused rest of {client}’s lease"),
+            "unused lease".into(),
+            "unused".into(),
+        ],
+        _ => vec![format!("the rest of {client}’s lease"), format!("rest of {client}’s lease")],
+    }
+}
+
+/// A lock service that is down, and whose lock it keeps meanwhile.
+pub fn down(run: &Run, fault: &ServiceFault) -> Forms {
+    let is_kept = |turn: &&Turn| turn.span.to >= fault.span.to && fault.span.to != NEVER;
+    let holder = run.turn_at(fault.span.from).filter(is_kept).map(|turn| turn.client);
+    let kept =
+        holder.map(|it| [format!("down, but it keeps {it}’s lock"), format!("keeps {it}’s lock")]);
+    kept.into_iter().flatten().chain(forms(["down"])).collect()
+}
+
+/// The time from the end of a lease until the service ends the lock.
+pub fn unnoticed(service: ServiceKind) -> Forms {
+    vec![format!("{} notices late", service_name(service))]
+}
+
+/// The lease of a turn, if the picture shows its whole length. On a shorter bar, it would mislead.
+fn lease(run: &Run, turn: &Turn) -> Option<String> {
+    let Some(lease) = run.setup().granted_lease().finite() else { return Some("no expiry".into()) };
+    let is_whole = turn.span.length() >= lease * 9 / 10
+        || run.unused_lease().is_some_and(|(first, _)| first == turn);
+    is_whole.then(|| format!("lease of {}", seconds(lease)))
 }
 
 /// Jobs or leaders that are at work at once.

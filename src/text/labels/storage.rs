@@ -4,7 +4,9 @@ use super::{Forms, forms};
 use crate::analysis::run::{Read, Refused, ScheduledJob};
 use crate::link::check::Guards;
 use crate::link::{Params, Scenario};
-use crate::sim::{ClientId, Duration, Period, Policy, Refusal, Setup, WorkloadKind, Write};
+use crate::sim::{
+    ClientId, Duration, Period, Policy, Refusal, Setup, Version, WorkloadKind, Write,
+};
 use crate::text::names::service_name;
 use crate::text::phrases::{about, lines, owners, times};
 
@@ -85,11 +87,24 @@ pub fn term(client: ClientId) -> Forms {
     vec![format!("{client}’s writes"), client.to_string()]
 }
 
-/// A client’s line in the file, which may be all that is left of it.
-pub fn line(part: ClientId, is_all_left: bool) -> Forms {
-    match is_all_left {
-        true => vec![format!("{part}’s line only"), format!("{part} only"), part.to_string()],
-        false => vec![format!("{part}’s line"), part.to_string()],
+/// Writes of several leaders in quick succession, none of which has read the one before.
+pub fn contested() -> Forms {
+    forms(["they overwrite each other", "both overwrite", "both write", "both"])
+}
+
+/// A client’s line in the file, which may be all that is left of it. `version` is that of the file, if
+/// the storage checks it.
+pub fn line(part: ClientId, is_all_left: bool, version: Option<Version>) -> Forms {
+    match version {
+        Some(version) => vec![
+            format!("{part}’s line, v{version}"),
+            format!("{part}, v{version}"),
+            part.to_string(),
+        ],
+        None if is_all_left => {
+            vec![format!("{part}’s line only"), format!("{part} only"), part.to_string()]
+        }
+        None => vec![format!("{part}’s line"), part.to_string()],
     }
 }
 

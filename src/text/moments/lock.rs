@@ -32,6 +32,9 @@ impl Narrator<'_> {
                 };
                 format!("{me} hears that it has the lock{with}{but}. By its own clock, {until}.")
             }
+            LockMoment::Told { token } => {
+                format!("{me} hears that it has the lock{}.", with_token(token))
+            }
             LockMoment::Renewed(renewed) => self.renewal(me, renewed),
             LockMoment::LeaseOver(awareness) => {
                 let but = match awareness {

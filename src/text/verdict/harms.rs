@@ -6,7 +6,7 @@ use crate::analysis::Run;
 use crate::analysis::explanation::{
     Case, Culprit, Evidence, FreeLock, Luck, Overwrite, Price, Stranded,
 };
-use crate::analysis::run::Turn;
+use crate::analysis::run::{ClientAttempt, Turn};
 use crate::link::ServiceOption;
 use crate::sim::{Ended, OutcomeClass, Policy, Setup, WorkloadKind};
 use crate::text::facts::property_clause;
@@ -78,7 +78,7 @@ pub fn reason(run: &Run, case: &Case) -> String {
     };
     let how = match case.evidence {
         Evidence::Loss { ref restored, overwrite, .. } => {
-            let how = overwrite.map(|it| loss(run, it)).unwrap_or_default();
+            let how = passed_check(run) + &overwrite.map(|it| loss(run, it)).unwrap_or_default();
             match restored.as_slice() {
                 [] => how,
                 back => format!(
@@ -144,6 +144,16 @@ pub fn stranded(stranded: Stranded) -> String {
         Stranded::NoExpiry(client) => format!(" {client}’s lock never expires."),
         Stranded::Renewed(client) => format!(" {client}’s library keeps renewing the lease."),
     }
+}
+
+/// That a client which wrote without the lock had checked its lease, if one had.
+fn passed_check(run: &Run) -> String {
+    let is_late =
+        |it: &&ClientAttempt| it.lost.zip(it.sent).is_some_and(|(lost, sent)| sent > lost);
+    let client = run.tries().filter(is_late).find(|it| !it.checks.is_empty());
+    client
+        .map(|it| format!(" {} had checked its lease, and found it good.", it.id))
+        .unwrap_or_default()
 }
 
 fn loss(run: &Run, overwrite: Overwrite) -> String {

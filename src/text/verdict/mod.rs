@@ -71,6 +71,19 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     Verdict { title, reason, causes, is_bad: diagnosis.class.is_harmful() }
 }
 
+/// What stands in the place of the verdict while a run shows only what A knows.
+pub fn veiled_verdict(run: &Run) -> Verdict {
+    let has_stopped =
+        run.tries().any(|it| it.gave_up.is_some() || it.crashed.or(it.stopped).is_some());
+    let title = match run.last_answer() {
+        Some((_, true)) if !has_stopped => "For A, all went well.",
+        Some((_, false)) => "A hears that it is refused.",
+        Some((_, true)) | None => "This is all that A knows.",
+    };
+    let reason = "A knows only its own steps, and the answers that it gets.".into();
+    Verdict { title: title.into(), reason, causes: Vec::new(), is_bad: false }
+}
+
 /// The causes that the words about the harms have named.
 fn told(explanation: &Explanation) -> Vec<Cause> {
     let conditions =

@@ -88,7 +88,7 @@ async function playAll(page: Page, host: Host) {
 async function layoutShift(page: Page, host: Host, address: string): Promise<number> {
   await page.route("**/embed.js", (route) => void setTimeout(() => route.continue().catch(() => {}), 500));
   await page.goto(address);
-  await expect(frames(page, host).first().contentFrame().locator(".also p")).toBeVisible();
+  await expect(frames(page, host).first().contentFrame().locator(".tale small")).toBeVisible();
   // A shift may come late.
   await page.waitForTimeout(1000);
   return page.evaluate(() => {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "@playwright/test";
-import { open } from "../simulator";
+import { allSteps, open } from "../simulator";
 
 // Written by a native test, which also keeps it up to date.
 const runs: { link: string; steps: string[] }[] = JSON.parse(readFileSync(new URL("../generated/runs-of-chance.json", import.meta.url), "utf8"));
@@ -8,7 +8,7 @@ const runs: { link: string; steps: string[] }[] = JSON.parse(readFileSync(new UR
 for (const { link, steps } of runs) {
   test(`a run with random values has the same steps as in a native build: ${link}`, async ({ page }) => {
     await open(page, link);
-    const shown = page.locator(".log li");
+    const shown = (await allSteps(page)).locator("li");
     await expect(shown).toHaveCount(steps.length);
     expect(await shown.allTextContents()).toEqual(steps);
   });

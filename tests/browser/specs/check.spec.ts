@@ -145,13 +145,13 @@ test("a conflict has two ways out, and a number opens its run", async ({ page })
   await expect(says(page)).toHaveText("Nothing is lost.");
 });
 
-test("the old addresses of the reader's own lock, and the link below a run, open the check with that run's values", async ({ page }) => {
+test("the old addresses of the reader's own lock, and the link among the options, open the check with that run's values", async ({ page }) => {
   for (const end of ["&ask=lease", "#own", "#which"]) {
     await page.goto(`./?service=redis&lease=60&pause=12&work=40${end}`);
     await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&freeze=12$/);
   }
   await open(page, "library=client-go&scenario=outage&pause=60");
-  await page.locator("#answers").scrollIntoViewIfNeeded();
+  await page.getByRole("button", { name: "Options" }).click();
   await expect(page.getByRole("link", { name: "Check these settings" })).toHaveAttribute("href", "check.html?library=client-go&outage=60");
 });
 

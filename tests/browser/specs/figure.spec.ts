@@ -50,6 +50,17 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
   });
 }
 
+test("a figure has its reason in a narrow column, its premise with a question, and fills a slide", async ({ page }) => {
+  await page.setViewportSize({ width: 660, height: 500 });
+  await page.goto("v1/");
+  await expect(page.getByText("A had read the file before B saved.")).toBeVisible();
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.goto("v1/?quiz=stored");
+  await expect(page.locator(".why")).toContainText("Each client reads the file");
+  const { x, width } = (await page.locator(".still:visible text").last().boundingBox())!;
+  expect(x + width, "the last word of the picture").toBeGreaterThan(1_000);
+});
+
 test("a run that is not a usual one is shown by the program at once", async ({ page }) => {
   await page.goto("v1/?pause=3");
   await expect(picture(page)).toBeVisible();

@@ -1,36 +1,95 @@
 // The lesson, questions, and slides.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, holdBack, open, picture, says } from "../simulator";
+import { axe, complaints, holdBack, open, picture, says, scrollsSideways } from "../simulator";
 
 const next = (page: Page) => page.locator("#simulator .act:visible");
 
-test("the next button does what it says, and leads on from run to run", async ({ page }) => {
-  test.slow();
-  await open(page);
-  let part = 1;
-  for (const [button, ending] of [
-    ["Save B’s data", "B’s data is safe."],
-    ["What if A wakes up in time?", "Nothing is lost."],
-    ["And just after its lease?", "A’s data is lost."],
-    ["Close this gap", "B’s data is safe."],
-    ["What if a lock has no tokens?", "B’s data is lost."],
-    ["Save B’s data", "B’s data is safe."],
-    ["What if one server’s clock jumps?", "A’s data is lost."],
-    ["Save A’s data", "A’s data is safe. B has to try again."],
-  ]) {
-    await expect(next(page)).toContainText(button);
+const title = (page: Page) => page.locator(".chapter h2");
+
+/** Presses the next button until the summary, and returns the chapters on the way. */
+async function follow(page: Page) {
+  const titles = new Set<string>();
+  while (true) {
+    titles.add((await title(page).textContent())!);
+    await expect(page.locator(".lesson")).not.toBeEmpty();
+    expect(await scrollsSideways(page), page.url()).toBe(false);
+    const isLast = (await next(page).textContent()) === "What to remember";
     await next(page).click();
+    if (isLast) return [...titles];
     await page.getByRole("button", { name: "Skip to the end" }).click();
-    await expect(says(page)).toHaveText(ending);
-    await expect(page.locator(".lesson")).toContainText(`part ${++part} of 9`);
   }
-  await page.getByRole("button", { name: "What to remember" }).click();
+}
+
+test("the next button leads through the chapters of the article, in its order", { tag: "@layout" }, async ({ page }) => {
+  test.slow();
+  const heard = complaints(page);
+  await page.setViewportSize({ width: 320, height: 640 });
+  await open(page);
+  const titles = await follow(page);
+  expect(titles).toHaveLength(8);
   await expect(page.getByRole("heading", { name: "Three things to remember" })).toBeFocused();
   await expect(page.locator(".summary li")).toHaveCount(3);
   expect(await axe(page, ".summary")).toEqual([]);
+  for (const name of ["Redlock’s clocks", "Scheduled jobs", "Leaders"]) {
+    await page.locator(".summary").getByRole("link", { name }).click();
+    titles.push(...(await follow(page)));
+  }
+  await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(titles);
   await page.getByRole("link", { name: "Begin again" }).click();
-  await expect(page.getByText("part 1 of 9")).toBeVisible();
+  await expect(page.getByRole("button", { name: "1 of 8" })).toBeVisible();
+  expect(heard).toEqual([]);
+});
+
+test("a chapter can be chosen by name, its idea is the largest text, and there is a way back", async ({ page }) => {
+  await open(page);
+  await page.getByRole("button", { name: "1 of 8" }).click();
+  expect(await axe(page, "#chapters")).toEqual([]);
+  await page.locator("#chapters").getByRole("link", { name: "Without tokens, check a version" }).click();
+  await expect(page.locator("#chapters")).toBeHidden();
+  await expect(page).toHaveURL(/\?service=redlock$/);
+  const size = (it: Element) => parseFloat(getComputedStyle(it).fontSize);
+  expect(await title(page).evaluate(size)).toBeGreaterThan(await says(page).evaluate(size));
+
+  const back = page.getByRole("link", { name: "Back in the lesson" });
+  await page.getByRole("combobox", { name: "Lock service" }).selectOption("consul");
+  await expect(title(page)).toHaveText("Your own run");
+  await back.click();
+  await expect(page).toHaveURL(/\?service=redlock$/);
+  await back.click();
+  await expect(page).toHaveURL(/\?storage=fencing&mark=on&pause=5.2&again=on$/);
+});
+
+test("behind the veil, the page of a safe run and that of a fatal one are the same", async ({ page }) => {
+  const seen = async (query: string) => {
+    await open(page, query);
+    await page.getByRole("switch", { name: "See it as A" }).check();
+    await expect(says(page)).toHaveText("For A, all went well.");
+    return {
+      text: await page.locator("body").innerText(),
+      spoken: await page.locator("#simulator").ariaSnapshot(),
+      picture: await picture(page).evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL()),
+    };
+  };
+  expect(await seen("service=redis&pause=3")).toEqual(await seen("service=redis&pause=9"));
+  expect(await axe(page)).toEqual([]);
+  await page.getByRole("button", { name: "Lift the veil" }).click();
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  await expect(says(page)).toHaveText("B’s data is lost.");
+  await expect(page.getByRole("switch")).not.toBeChecked();
+});
+
+test("on a phone, each panel and the picture are in view together", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  for (const name of ["Compare", "Faults", "Options"]) {
+    await open(page);
+    await page.getByRole("button", { name, exact: true }).click();
+    const controls = page.getByRole("region", { name }).locator(":is(select, input):visible");
+    await expect(controls.first()).toBeInViewport();
+    await expect(picture(page)).toBeInViewport({ ratio: 0.99 });
+    await controls.last().focus();
+    await expect(picture(page)).toBeInViewport({ ratio: 0.99 });
+  }
 });
 
 test("the picture stays in view at the last step, and the tabs fit one row of a phone", { tag: "@layout" }, async ({ page }) => {
@@ -42,10 +101,8 @@ test("the picture stays in view at the last step, and the tabs fit one row of a 
     await expect(last).toBeInViewport();
     await expect(picture(page)).toBeInViewport({ ratio: 0.99 });
   }
-  await page.getByRole("button", { name: "Share" }).click();
-  await expect(page.locator(".quiet [aria-expanded=true]")).toHaveText("Share");
-  const rows = await page.locator(".quiet > button").evaluateAll((all: HTMLElement[]) => all.map((it) => it.offsetTop));
-  expect(new Set(rows).size).toBe(1);
+  const rows = await page.locator(".quiet .txt:visible").evaluateAll((all: HTMLElement[]) => all.map((it) => it.offsetTop));
+  expect([rows.length, new Set(rows).size]).toEqual([5, 1]);
 });
 
 test("a question hides what would tell the answer, locks the run, and says right or wrong", async ({ page }) => {
@@ -54,7 +111,7 @@ test("a question hides what would tell the answer, locks the run, and says right
   await expect(page).toHaveURL(/quiz=stored$/);
   await expect(says(page)).toHaveText("What will be stored?");
   await expect(page.locator(".log")).toBeHidden();
-  await expect(page.locator(":is(select, input, [role=slider], .also button):enabled:visible")).toHaveCount(0);
+  await expect(page.locator("main :is(select, input, [role=slider]):enabled:visible")).toHaveCount(0);
   for (const media of ["print", "screen"] as const) {
     await page.emulateMedia({ media });
     expect(await page.locator("body").innerText()).not.toMatch(/lost|lose|old copy/);
@@ -92,6 +149,15 @@ test("keys turn slides from moment to moment, on to the next run, and back", asy
   await page.keyboard.press("Escape");
   await expect(page.getByRole("button", { name: "Present" })).toBeFocused();
   await expect(page.locator(".quiet")).toBeVisible();
+
+  // A key too many can be taken back outside the lesson too.
+  await open(page, "scenario=crash&present=on");
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  await page.keyboard.press("PageDown");
+  await expect(page).not.toHaveURL(/crash/);
+  await page.keyboard.press("PageUp");
+  await expect(page).toHaveURL(/\?scenario=crash&present=on$/);
+  await expect(says(page)).toHaveText("Nothing is lost.");
   await open(page, "quiz=stored&present=on");
   for (const key of [...keys, ...keys, ...keys]) await page.keyboard.press(key);
   await expect(says(page)).toHaveText("What will be stored?");
@@ -136,10 +202,13 @@ test("the caption of a slide stays in view below the highest picture", { tag: "@
   await expect(says(page)).toBeInViewport({ ratio: 1 });
 });
 
-test("the end of the slider is the verdict", async ({ page }) => {
-  await open(page, "storage=fencing");
-  for (const key of ["Home", "End"]) await page.getByRole("slider", { name: "Moment" }).press(key);
-  await expect(says(page)).toHaveText("B’s data is safe.");
+test("on a slide of 640 x 360, the verdict stands below the picture, and both are in view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await open(page, "present=on");
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  const [stage, strip] = await Promise.all([".stage", ".strip"].map((it) => page.locator(it).boundingBox()));
+  expect(strip!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
+  for (const part of [picture(page), says(page)]) await expect(part).toBeInViewport({ ratio: 0.99 });
 });
 
 test("in a low window, each button brings its result into view", async ({ page }) => {
@@ -147,6 +216,7 @@ test("in a low window, each button brings its result into view", async ({ page }
   await open(page);
   await page.getByRole("button", { name: "Play the story" }).first().press("Enter");
   await expect(picture(page)).toBeInViewport({ ratio: 0.95 });
+  await page.getByRole("button", { name: "Share" }).press("Enter");
   await page.getByRole("button", { name: "Guess first" }).press("Enter");
   await expect(says(page)).toBeInViewport();
 });

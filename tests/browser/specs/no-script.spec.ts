@@ -24,7 +24,7 @@ test("without JavaScript there are the picture, the steps, the table and the art
   await expect(page.locator("noscript p")).toBeVisible();
   await expect(page.locator("#simulator .still:visible svg")).toBeVisible();
   for (const part of [".log li", "#services table", "#why h3"]) await expect(page.locator(part).first()).toBeVisible();
-  await expect(page.locator("#search")).toBeHidden();
+  await expect(page.getByText("Show all steps")).toBeHidden();
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();
   await expect(page.locator("noscript p")).toContainText("The check needs JavaScript.");
 });

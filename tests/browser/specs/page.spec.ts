@@ -2,14 +2,14 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, holdBack, open, picture, says, scrollsSideways } from "../simulator";
+import { allSteps, axe, complaints, holdBack, open, picture, says, scrollsSideways } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play the story" });
 const next = (page: Page) => page.locator("#simulator .act:visible");
 
-for (const { width, height } of [
-  { width: 390, height: 844 },
-  { width: 1280, height: 720 },
+for (const { width, height, most } of [
+  { width: 390, height: 844, most: 19 },
+  { width: 1280, height: 720, most: 23 },
 ]) {
   test(`sentence, picture, verdict and next button are on the first screen at ${width} x ${height}`, { tag: "@layout" }, async ({ page }) => {
     const heard = complaints(page);
@@ -22,6 +22,9 @@ for (const { width, height } of [
       expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);
     }
     expect(await page.locator("#simulator .tale :is(select, input)").count()).toBeLessThanOrEqual(6);
+    const isOnScreen = (it: Element) => it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
+    const controls = await Promise.all((await page.locator(".top a[href], #simulator :is(a, button, select, input, summary)").all()).map((it) => it.evaluate(isOnScreen)));
+    expect(controls.filter(Boolean).length).toBeLessThanOrEqual(most);
     expect(heard).toEqual([]);
   });
 }
@@ -53,13 +56,13 @@ async function openEarly(page: Page, query = "") {
 
 test("clicks and choices from before the program has loaded are not lost", async ({ page }) => {
   let load = await openEarly(page);
-  await page.getByRole("checkbox", { name: "Repeat" }).check();
+  await allSteps(page);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await page.locator("#theme").selectOption("dark");
   await expect(says(page)).toHaveText("Loading your run …");
   await load();
   await expect(page).toHaveURL(/\?service=redis&theme=dark$/);
-  await expect(page.getByRole("checkbox", { name: "Repeat" })).toBeChecked();
+  await expect(page.getByRole("checkbox", { name: "Repeat" })).toBeVisible();
   load = await openEarly(page, "?service=redlock&scenario=clock-jump");
   await page.getByRole("button", { name: "Share" }).click();
   await load();
@@ -124,10 +127,11 @@ test("the part for the steps is fetched once, and tried again if that fails", { 
   let tries = 0;
   await page.route("**/split_run.wasm", (route) => (++tries === 1 ? route.abort() : route.continue()));
   await open(page, "pause=3");
+  const steps = await allSteps(page);
   await page.getByText("This could not be loaded.").click();
-  await expect(page.locator(".log li")).toHaveCount(21);
+  await expect(steps.locator("li")).toHaveCount(21);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
-  await expect(page.locator(".log")).toContainText("A asks Redis for the lock.");
+  await expect(steps).toContainText("A asks Redis for the lock.");
   expect(tries).toBe(2);
 });
 
@@ -231,12 +235,28 @@ test("the ends in the picture are sliders for keys and for the pointer", async (
   await expect(says(page)).toHaveText("Nothing is lost.");
 });
 
-test("a step leads to its moment, and is marked", async ({ page }) => {
+test("the steps are the story's moments, all others are one press away, and each leads to its moment", async ({ page }) => {
   await open(page);
-  await expect(page.locator(".steps")).toContainText("Press a step to go there.");
-  await page.locator(".log").getByRole("button", { name: /A freezes for 8 s/ }).click();
-  await expect(page.locator(".log [aria-current=step]")).toContainText("A freezes for 8 s");
+  await expect(page.locator(".log li:visible")).toHaveCount(8);
+  await page.locator(".log").getByRole("button", { name: /So B gets the lock/ }).click();
+  await expect(says(page)).toHaveText("So B gets the lock.");
+  await expect(page.locator(".log [aria-current=step]")).toContainText("So B gets the lock.");
+  const steps = await allSteps(page);
+  await steps.getByRole("button", { name: /A freezes for 8 s/ }).click();
+  await expect(steps.locator("[aria-current=step]")).toContainText("A freezes for 8 s");
   await expect(page.locator(".now")).toContainText("A has the lock.");
+  await expect(page.locator(".facts")).toContainText("Waited for the lock");
+});
+
+test("a shorter freeze looks shorter", async ({ page }) => {
+  await open(page);
+  const end = page.getByRole("slider", { name: "How long A is away" });
+  const lease = (await page.getByRole("slider", { name: "How long the lease lasts" }).boundingBox())!.x;
+  const long = (await end.boundingBox())!.x;
+  await page.getByRole("textbox", { name: "For how long, in seconds" }).fill("4");
+  await page.keyboard.press("Enter");
+  // The freeze begins at 0.33 s, and the lease ends at 5 s.
+  await expect.poll(async () => (lease - (await end.boundingBox())!.x) / (long - lease)).toBeCloseTo(0.67 / 3.33, 1);
 });
 
 test("every change can be undone, and moving one slider several times is one change", async ({ page }) => {
@@ -256,18 +276,18 @@ test("every change can be undone, and moving one slider several times is one cha
   await expect(page).toHaveURL(/\?service=redis$/);
 });
 
-test("options that are changed are named below the verdict, and can be undone together", async ({ page }) => {
+test("options that are changed are named in the sentence, and can be undone together", async ({ page }) => {
   await open(page, "clients=3&latency=100");
-  await expect(page.locator(".also")).toContainText("There are 3 clients. A message takes 100 ms.");
-  await page.getByRole("button", { name: "More options (2)" }).click();
+  await expect(page.locator("#simulator .tale small")).toContainText("There are 3 clients. A message takes 100 ms.");
+  await page.getByRole("button", { name: "Options" }).click();
   await page.getByRole("checkbox", { name: "Clients stop when they learn that their lease is over" }).check();
   await expect(page).toHaveURL(/\?obey=on&clients=3&latency=100$/);
   await page.getByRole("textbox", { name: "Work" }).fill("1,5");
   await page.keyboard.press("Enter");
-  await expect(page.getByRole("button", { name: "More options (4)" })).toBeVisible();
+  await expect(page.locator("#simulator .tale")).toContainText("The work takes 1.5 s.");
   await page.getByRole("button", { name: "Back to the usual settings" }).click();
   await expect(page).toHaveURL(/\/locks\/$/);
-  await expect(page.locator(".also")).toBeHidden();
+  await expect(page.locator("#simulator .tale small")).toBeHidden();
   expect(await axe(page)).toEqual([]);
 });
 
@@ -322,8 +342,8 @@ test("a run can be compared with another service, and with the run before the la
 
 test("faults are shown as sentences, whose words are controls", { tag: "@smoke" }, async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Add a fault", exact: true }).click();
-  const panel = page.getByRole("region", { name: "Add a fault" });
+  await page.getByRole("button", { name: "Faults", exact: true }).click();
+  const panel = page.getByRole("region", { name: "Faults" });
   await expect(panel.getByRole("listitem").first()).toContainText("freezes");
   await panel.getByRole("textbox", { name: "How long, in seconds" }).fill("3");
   await page.keyboard.press("Enter");
@@ -342,7 +362,7 @@ test("faults are shown as sentences, whose words are controls", { tag: "@smoke" 
 
 test("faults can be typed, and each entry that is not possible is named", async ({ page }) => {
   await open(page, "scenario=normal");
-  await page.getByRole("button", { name: "Add a fault", exact: true }).click();
+  await page.getByRole("button", { name: "Faults", exact: true }).click();
   await page.getByText("As text").click();
   const text = page.getByRole("textbox", { name: "All faults, with commas between" });
   await text.fill("pause:A:0.3:8, crash:Z:1, sleep:B:2");
@@ -359,11 +379,11 @@ test("faults can be typed, and each entry that is not possible is named", async 
 
 test("a fault begins where a lane is pressed, and its ends can be pulled", async ({ page }) => {
   await open(page, "scenario=normal");
-  await page.getByRole("button", { name: "Add a fault", exact: true }).click();
+  await page.getByRole("button", { name: "Faults", exact: true }).click();
   const lane = page.locator(".spot").first();
-  await lane.hover({ position: { x: 200, y: 10 } });
+  await lane.hover({ position: { x: 60, y: 10 } });
   await expect(page.locator(".ghost")).toHaveText(/^A freezes at 0\.\d+.s$/);
-  await lane.click({ position: { x: 200, y: 10 } });
+  await lane.click({ position: { x: 60, y: 10 } });
   await expect(page).toHaveURL(/faults=pause:A:0\.\d+:4$/);
   const end = page.getByRole("slider", { name: "How long: A freezes" });
   await end.focus();
@@ -377,6 +397,18 @@ test("a fault begins where a lane is pressed, and its ends can be pulled", async
   await expect(page).toHaveURL(/faults=pause:A:0\.\d+:[123]/);
   await page.goBack();
   await expect(page).toHaveURL(/faults=pause:A:0\.\d+:4\.1$/);
+});
+
+test("the axis grows while the end of a fault is held at its edge", async ({ page }) => {
+  await page.goto("exercises.html?exercise=1");
+  const end = page.getByRole("slider", { name: "How long: A freezes" });
+  await end.hover();
+  await page.mouse.down();
+  const { x, y, width } = (await picture(page).boundingBox())!;
+  await page.mouse.move(x + width + 40, y + 90, { steps: 5 });
+  await expect.poll(async () => Number(await end.getAttribute("aria-valuenow")), { timeout: 30_000 }).toBeGreaterThan(8);
+  await page.mouse.up();
+  await expect(says(page)).toContainText("Solved.");
 });
 
 test("a saved run can be opened again", async ({ page }) => {

@@ -47,7 +47,7 @@ test("nothing that a reader does is against the policy, and no request leaves th
   context.on("request", (request) => !/^(data|blob):/.test(request.url()) && !request.url().startsWith(baseURL!) && astray.push(request.url()));
   context.on("response", (response) => response.status() >= 400 && astray.push(`${response.status()} ${response.url()}`));
   await open(page, "service=redlock&scenario=clock-jump");
-  for (const name of ["Compare", "Add a fault", "Share"]) await page.getByRole("button", { name, exact: true }).click();
+  for (const name of ["Compare", "Faults", "Share"]) await page.getByRole("button", { name, exact: true }).click();
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Picture (PNG)" }).click();
   await (await download).path();

@@ -129,7 +129,7 @@ for (let session = 0; session < SESSIONS; session += 1) {
 
     const shown = async () => ({
       run: await page.locator("#simulator .stage canvas").getAttribute("aria-label"),
-      sentence: await page.locator("#simulator .tale :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
+      sentence: await page.locator("#simulator .lk > .tale :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
     });
     const before = await shown();
     await page.goto(page.url().includes("?") ? page.url() : "./?lease=5");

@@ -31,7 +31,7 @@ test("one file asks, plays and can be changed from a disk, without any request",
   await saved.getByRole("textbox", { name: "For how long" }).fill("3");
   await saved.keyboard.press("Enter");
   await expect(saved.locator(".cap")).toHaveText("Nothing is lost.");
-  await saved.getByRole("button", { name: "Add a fault" }).click();
+  await saved.getByRole("button", { name: "Faults" }).click();
   await expect(saved.locator(".faults")).toBeVisible();
   expect({ heard, requests }).toEqual({ heard: [], requests: [file] });
   expect(await axe(saved)).toEqual([]);

@@ -47,8 +47,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     const ground = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
     expect(ground).toBe(colorScheme === "dark" ? "rgb(21, 23, 26)" : "rgb(255, 255, 255)");
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(320);
-    const link = page.getByRole("link");
-    await expect(link).toHaveCount(1);
+    const link = page.getByRole("link", { name: "Learn" });
     expect(await link.evaluate((link: HTMLAnchorElement) => link.href)).toBe(ADDRESS ?? baseURL);
   });
 }

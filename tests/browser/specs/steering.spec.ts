@@ -27,7 +27,7 @@ test("a changed attribute keeps the reader's changes, and a reset drops them", a
   await call(figure, "reset");
   await expect(embed).toHaveAttribute("data-shown", "storage=fencing");
   await set(figure, "controls", "steps,tools");
-  for (const name of ["Steps", "Share", "Add a fault"]) await figure.inside.getByRole("button", { name, exact: true }).click();
+  for (const name of ["Steps", "Share", "Faults"]) await figure.inside.getByRole("button", { name, exact: true }).click();
   await expect(figure.inside.locator(".faults")).toBeVisible();
   await set(figure, "controls", "none");
   await set(figure, "pause", "3");

@@ -74,7 +74,7 @@ fn grading_gives_each_name_a_row_and_says_why_a_link_does_not_count() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
     let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
     let others =
-        b"\xff\x1b exercise=77\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&obey=on\n";
+        b"exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&obey=on\n";
     std::fs::write(file, [solved.as_bytes(), others].concat()).expect("it can be written");
     let output = locksim("grade", &[file]);
     let lines: Vec<&str> = text(&output.stdout).lines().collect();

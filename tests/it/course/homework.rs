@@ -26,6 +26,7 @@ fn two_links_are_found_in_a_line_however_they_are_wrapped() {
         "\"Ada\",\"@1\",\"@2\"",
         "Ada\texercise=1&amp;pause=9\t@2",
         "Ada,pause=9&exercise=1,@2",
+        "Ada,@1&fbclid=x,/?service=redlock&scenario=custom&faults=crash:A:1,crash:B:2&exercise=8",
     ] {
         assert_eq!(found(line), [ONE, TWO].map(|it| ("Ada".into(), it.into())), "{line}");
     }
@@ -43,4 +44,22 @@ fn a_name_counts_for_the_links_below_it_until_another_one_comes() {
 fn a_mistake_in_a_link_is_named_and_not_cut_off() {
     let [(_, said)] = &found("Ada @1&lease=soon, sorry")[..] else { panic!("one link") };
     assert!(said.starts_with("lease=soon is not possible"), "{said}");
+}
+
+#[test]
+fn two_students_are_never_taken_for_one() {
+    for (text, names) in [
+        ("Ann\nHere is my answer: @1\n\nBob\nHere is my answer: @1", ["Ann", "Bob"]),
+        ("Ann\n@1\nBob\n@1", ["Ann", "Bob"]),
+        (
+            "Timestamp,Name,Link\n2024/05/01 10:00:00,Ann,@1\n2024/05/01 10:05:00,Bob,@1",
+            ["Ann", "Bob"],
+        ),
+        ("s1001,@1\n1002,@1", ["s1001", "1002"]),
+        ("Student 1: @1\nStudent 2: @1", ["Student 1", "Student 2"]),
+        ("Smith, Ann: @1\nSmith, Bob: @1", ["Smith, Ann", "Smith, Bob"]),
+        ("From: Ann <a@example.org>\nLink: @1\nName: Bob\n\nEx. 1: @1", ["Ann", "Bob"]),
+    ] {
+        assert_eq!(found(text), names.map(|name| (name.into(), ONE.into())), "{text}");
+    }
 }

@@ -1,11 +1,13 @@
 //! The lesson, and what its pictures explain.
 
-use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Run, next_step};
-use lock_simulator::course::lesson::STOPS;
-use lock_simulator::link::{Quiz, Subject};
-use lock_simulator::picture::{Form, Question, Shape, Story, View, axis, draw};
+use lock_simulator::analysis::Run;
+use lock_simulator::course::{CHAPTERS, Chapter, NUMBERED, Position};
+use lock_simulator::link::{Query, Quiz, Subject};
+use lock_simulator::picture::{
+    Form, Place, Question, Scene, Shape, Shown, Story, View, axis, draw,
+};
 
+use crate::picture::layout::flaw;
 use crate::support::{any_setups, link, linked, sample};
 
 fn words(link: &str, width: f64, form: Form) -> Vec<String> {
@@ -16,16 +18,112 @@ fn words(link: &str, width: f64, form: Form) -> Vec<String> {
         .collect()
 }
 
+/// The stops to which the next button leads from one, until the summary.
+fn trail(first: Position) -> Vec<Position> {
+    std::iter::successors(Some(first), |it| it.next()).collect()
+}
+
 #[test]
-fn the_next_button_leads_from_each_stop_to_the_following() {
-    for pair in STOPS.windows(2) {
-        let (action, to) = (next_step(&Run::of(linked(pair[0].link).params)), pair[1].params());
-        assert!(
-            matches!(action, NextStep::Begin(_, it) | NextStep::Remedy(_, _, it) if it == to),
-            "{}",
-            pair[0].link
-        );
+fn the_next_button_and_the_ways_on_reach_each_stop_once_and_the_way_back_undoes_a_step() {
+    let starts = [Position::default()].into_iter().chain(Position::beginnings().skip(NUMBERED));
+    let trails: Vec<Vec<Position>> = starts.map(trail).collect();
+    assert_eq!(trails.concat(), Position::all().collect::<Vec<_>>());
+    for pair in trails.iter().flat_map(|trail| trail.windows(2)) {
+        assert_eq!(pair[1].previous(), Some(pair[0]));
     }
+}
+
+#[test]
+fn each_stop_has_a_link_of_its_own_in_its_shortest_form() {
+    for position in Position::all() {
+        let (query, notices) = Query::parse(position.stop().link);
+        assert_eq!((query.print().as_str(), notices), (position.stop().link, vec![]));
+        assert_eq!(Position::of(&query), Some(position));
+    }
+}
+
+#[test]
+fn each_stop_ends_as_its_words_take_for_granted() {
+    let ends = |chapter: &Chapter| {
+        let titles =
+            chapter.stops.iter().map(|it| Scene::of(&it.query(), Place::Page).verdict.title);
+        titles.collect::<Vec<String>>().join(" ").replace('\u{a0}', " ")
+    };
+    let wanted = [
+        "B’s data is lost.",
+        "B’s data is safe.",
+        "B never gets the lock. Nothing is lost.",
+        "For A, all went well. B’s data is lost.",
+        "Nothing is lost. B’s data is lost.",
+        "A’s data is lost. A’s and B’s data is safe.",
+        "B’s data is lost. B’s data is safe.",
+        "A’s data is lost. Nothing is lost.",
+        "Nothing is lost. Nothing is lost. A’s data is lost.",
+        "The e-mail is sent twice. Each e-mail arrives once. Each e-mail arrives once.",
+        "A gave up, though it was healthy. A stays the leader. No leader for 13.5 s.",
+    ];
+    assert_eq!(CHAPTERS.iter().map(ends).collect::<Vec<String>>(), wanted);
+}
+
+#[test]
+fn the_runs_of_a_chapter_have_one_scale_and_no_flaw_on_it() {
+    for chapter in CHAPTERS {
+        let scenes = chapter.stops.iter().map(|it| Scene::of(&it.query(), Place::Page));
+        let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_veiled).collect();
+        for width in [288.0, 358.0, 1_080.0] {
+            let axes: Vec<_> =
+                scenes.iter().map(|it| it.axis_with(&chapter.runs(), width)).collect();
+            for (scene, axis) in scenes.iter().zip(&axes) {
+                assert_eq!(*axis, axes[0], "{}", chapter.id);
+                let shown = Shown {
+                    width,
+                    axis,
+                    moment: None,
+                    has_handles: true,
+                    held: None,
+                    difference: None,
+                };
+                assert_eq!(flaw(&scene.picture(shown), true), None, "{}, {width} px", chapter.id);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_story_plays_from_where_it_differs_from_the_one_before() {
+    let story = |link| Story::new(&linked(link).sorted());
+    for (before, link, news) in [
+        ("", "storage=fencing", "token 33"),
+        ("service=redlock", "service=redlock&storage=conditional", "efuse"),
+        ("scenario=overrun", "scenario=custom&faults=pause:A:work~4:8&job=works", "A reads"),
+    ] {
+        let (before, story) = (story(before), story(link));
+        let caption = &story.beats[story.first_news(&before)].caption;
+        assert!(caption.contains(news), "{link}: {caption}");
+    }
+}
+
+#[test]
+fn a_picture_shows_the_lease_the_check_and_the_lock_in_every_form() {
+    for (width, form) in [(1_080.0, Form::Wide), (358.0, Form::Phone), (480.0, Form::Thin)] {
+        for (link, wanted) in [
+            ("pause=1", "lease"),
+            ("scenario=check-pause", "still good"),
+            ("scenario=overrun", "renewed"),
+            ("scenario=crash", "lease of 5"),
+            ("service=redlock&scenario=clock-jump", "A’s key"),
+            ("service=kubernetes&workload=leader&lease=15&pause=30", "both"),
+        ] {
+            let words = words(link, width, form);
+            assert!(words.iter().any(|it| it.contains(wanted)), "{link}, {form:?}: {words:?}");
+        }
+    }
+    let ticks = words(
+        "service=redis&workload=cron&scenario=crash&lease=24h&every=10m",
+        1_080.0,
+        Form::Wide,
+    );
+    assert!(ticks.iter().all(|it| !it.contains(" h ") || !it.ends_with(" s")), "{ticks:?}");
 }
 
 #[test]

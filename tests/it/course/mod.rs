@@ -1,13 +1,14 @@
-//! The exercises, and the lecture of `docs/teaching.md`.
+//! The lesson and the exercises.
 
 mod homework;
 mod lesson;
+mod veil;
 
 use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
 use lock_simulator::link::Query;
 use lock_simulator::sim::{Ended, EventKind, Outcome};
 
-use crate::support::{A, has, linked, run, said};
+use crate::support::{A, has, run};
 
 const TEACHING: &str = include_str!("../../../docs/teaching.md");
 
@@ -127,15 +128,5 @@ fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
         let trace = run(grade.attack.expect("it is attacked"));
         let is_beaten = has(&trace, |it| it == EventKind::Ended { client: A, why: Ended::Expired });
         assert_eq!((is_beaten, grade.is_solved), (lease < 19, lease == 19), "{lease}");
-    }
-}
-
-#[test]
-fn every_run_of_the_lecture_ends_as_the_notes_say() {
-    let rows: Vec<&str> = TEACHING.lines().filter(|line| line.contains("| `?")).collect();
-    assert!(rows.len() > 8);
-    for row in rows {
-        let cells: Vec<&str> = row.split('|').map(|it| it.trim_matches([' ', '`'])).collect();
-        assert!(said(&linked(cells[2])).starts_with(cells[4]), "{row}");
     }
 }

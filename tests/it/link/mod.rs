@@ -1,5 +1,6 @@
 //! Tests of `src/link`.
 
+mod choices;
 mod comparisons;
 mod queries;
 mod versions;

@@ -44,6 +44,7 @@ const LINKS: &[&str] = &[
     "service=redis&scenario=outage&down=forget&pause=1",
     "scenario=custom&faults=refuse:service:7:14,forget:service:30:1,leak:A:0",
     "present=on",
+    "scenario=check-pause&veil=on",
     "exercise=7&service=redis&scenario=normal&impossible=on",
     "library=client-go",
     "library=shedlock",

@@ -80,10 +80,16 @@ fn an_iframe_is_lazy_and_has_a_title_and_room_for_its_run() {
 
 #[cfg(feature = "ssr")]
 #[test]
-fn a_usual_run_is_at_most_420_px_high_unless_five_servers_need_lanes() {
+fn a_usual_run_is_420_px_high_unless_five_servers_need_lanes_or_its_sentence_another_line() {
     for (name, preset) in lock_simulator::site::presets() {
         let has_lanes = ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
-        assert_eq!(height(&preset), if has_lanes { 480 } else { 420 }, "{name}");
+        let has_line = !lock_simulator::text::circumstances(&preset.params).is_empty();
+        let wanted = match (has_lanes, has_line) {
+            (true, _) => 500..=500,
+            (false, true) => 440..=450,
+            (false, false) => 420..=420,
+        };
+        assert!(wanted.contains(&height(&preset)), "{name}: {}", height(&preset));
     }
 }
 
@@ -109,7 +115,7 @@ fn every_choice_is_in_the_snippet() {
         snippet(SITE, &run, &choices),
         format!(
             "<iframe src=\"https://your.host/locks/v1/?{link}\" title=\"Who has it?\"\n  \
-             width=\"100%\" height=\"420\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
+             width=\"100%\" height=\"440\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
         )
     );
     let element = snippet(SITE, &run, &Choices { host: Host::Html, ..choices });

@@ -6,6 +6,7 @@ use lock_simulator::link::{Query, ThemeChoice, View};
 use lock_simulator::picture;
 use lock_simulator::picture::export;
 use lock_simulator::picture::export::{LONGEST, file_name, open};
+use lock_simulator::picture::{Place, Scene, Theme};
 use lock_simulator::sim::{Duration, ServiceKind};
 use lock_simulator::text::log_text;
 use proptest::prelude::*;
@@ -157,4 +158,11 @@ proptest! {
 #[test]
 fn a_run_that_was_saved_with_the_map_open_is_still_opened() {
     assert_eq!(open(&exported_with("pause=3&ask=map")), Ok(query("pause=3")));
+}
+
+#[test]
+fn a_saved_picture_says_what_its_run_is() {
+    let scene = Scene::of(&Query::default(), Place::Page);
+    let svg = picture::file(&picture::plain(&scene, None), Theme::Light);
+    assert!(svg.contains("With etcd, A freezes for 8"));
 }

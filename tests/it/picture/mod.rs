@@ -2,4 +2,4 @@
 
 mod embedding;
 mod exports;
-mod layout;
+pub mod layout;

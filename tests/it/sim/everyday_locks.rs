@@ -1,7 +1,7 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `analysis/worst_cases.rs` has their times.
 
 use lock_simulator::analysis::table::{best_check, column, rows};
-use lock_simulator::link::presets::with_service;
+use lock_simulator::link::presets::{Pick, Picker};
 use lock_simulator::link::{Params, Pool, Query};
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck,
@@ -157,6 +157,7 @@ fn the_minimum_hold_of_shedlock_is_in_its_row_so_a_fast_clock_shortens_it_and_a_
 
 #[test]
 fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_reader() {
+    let with_service = |run: &Params, it| Picker::default().pick(run, Pick::Service(it));
     for (before, service, after) in [
         ("", ServiceKind::Kubernetes, "service=kubernetes&workload=leader&lease=15&pause=30"),
         (

@@ -2,7 +2,8 @@
 
 use lock_simulator::analysis::next_step::NextStep;
 use lock_simulator::analysis::{Run, next_step};
-use lock_simulator::link::presets::{Entry, with_lengths_of};
+use lock_simulator::link::Scenario;
+use lock_simulator::link::presets::{Pick, Picker, with_lengths_of};
 use lock_simulator::link::{Params, Query};
 use lock_simulator::sim::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
@@ -160,17 +161,19 @@ fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
 fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
     for &service in ServiceKind::ALL {
         let first = with_lengths_of(&Params::default(), service);
-        for entry in [WorkloadKind::Cron, WorkloadKind::Leader]
-            .into_iter()
-            .flat_map(|it| Entry::group(it, Entry::of(&first)))
+        let scenarios = |workload| Scenario::of(workload).iter().map(move |&it| (workload, it));
+        for (workload, scenario) in
+            [WorkloadKind::Cron, WorkloadKind::Leader].into_iter().flat_map(scenarios)
         {
-            let trace = run(entry.apply(&first));
+            let mut picker = Picker::default();
+            let chosen = picker.pick(&first, Pick::Workload(workload));
+            let trace = run(picker.pick(&chosen, Pick::Scenario(scenario)));
             assert_ne!(trace.outcome.ending, Ending::CutShort, "{}", link(&trace.params));
             let is_inevitable = |it: &Outcome| it.class() == Interrupted && it.missed == 1;
             if trace.outcome.class().is_harmful() && !is_inevitable(&trace.outcome) {
                 remedy(&trace);
             }
-            assert_eq!(Entry::of(&first).apply(&trace.params), first);
+            assert_eq!(picker.pick(&trace.params, Pick::Workload(WorkloadKind::Update)), first);
         }
     }
 }

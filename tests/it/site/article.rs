@@ -1,6 +1,7 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
 use lock_simulator::analysis::table::{cells, column, settings};
+use lock_simulator::course::CHAPTERS;
 use lock_simulator::link::{Params, Query};
 use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
 use lock_simulator::text::stored_name;
@@ -8,25 +9,21 @@ use lock_simulator::text::stored_name;
 use super::{generated, links};
 
 /// What the sentences around each link of the article claim.
-const CLAIMS: [(&str, &str, OutcomeClass); 37] = [
+const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
+    ("service=redis&scenario=crash", "from B", OutcomeClass::Safe),
+    ("scenario=check-pause&veil=on", "from A", OutcomeClass::Corrupted),
+    ("scenario=custom&faults=pause:A:work~4:8&job=works", "from A", OutcomeClass::Corrupted),
+    ("service=redlock&scenario=normal", "from B", OutcomeClass::Safe),
     ("service=kubernetes&workload=leader&lease=15&pause=30", "from B", OutcomeClass::Corrupted),
     ("service=postgres", "from B", OutcomeClass::Safe),
     ("service=postgres&scenario=normal&pool=transaction", "from B", OutcomeClass::Corrupted),
     ("service=postgres&scenario=failover&storage=transaction", "from B", OutcomeClass::Protected),
     ("service=shedlock&workload=cron&scenario=clock-jump", "from B", OutcomeClass::Duplicated),
     ("service=consul&scenario=crash&lease=15", "from B", OutcomeClass::Safe),
+    ("workload=cron&scenario=late&lease=30&pause=2", "from B", OutcomeClass::Duplicated),
+    ("workload=cron&scenario=late&lease=30&pause=2&hold=5", "from A", OutcomeClass::Safe),
     (
-        "service=redis&workload=cron&scenario=late&lease=30&pause=2",
-        "from B",
-        OutcomeClass::Duplicated,
-    ),
-    (
-        "service=redis&workload=cron&scenario=late&lease=30&pause=2&hold=10",
-        "from A",
-        OutcomeClass::Safe,
-    ),
-    (
-        "service=redis&workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
+        "workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
         "from A",
         OutcomeClass::Protected,
     ),
@@ -41,10 +38,10 @@ const CLAIMS: [(&str, &str, OutcomeClass); 37] = [
     ("workload=leader&scenario=outage&lease=15&deadline=10", "from A", OutcomeClass::Safe),
     ("workload=leader&scenario=crash&lease=15", "from B", OutcomeClass::Safe),
     ("scenario=failover", "from B", OutcomeClass::Safe),
+    ("scenario=failover&compare=service:redis", "from B", OutcomeClass::Safe),
     ("", "from A", OutcomeClass::Corrupted),
     ("pause=3", "from B", OutcomeClass::Safe),
     ("scenario=delay", "from A", OutcomeClass::Corrupted),
-    ("scenario=crash", "from B", OutcomeClass::Safe),
     ("scenario=overrun", "from B", OutcomeClass::Safe),
     ("service=redis&scenario=overrun", "from A", OutcomeClass::Corrupted),
     ("scenario=check-pause", "from A", OutcomeClass::Corrupted),
@@ -53,7 +50,7 @@ const CLAIMS: [(&str, &str, OutcomeClass); 37] = [
     ("storage=fencing", "from B", OutcomeClass::Protected),
     ("storage=fencing&pause=5.2", "from B", OutcomeClass::Corrupted),
     ("storage=fencing&mark=on&pause=5.2", "from B", OutcomeClass::Protected),
-    ("storage=conditional", "from B", OutcomeClass::Protected),
+    ("service=redlock&storage=conditional", "from B", OutcomeClass::Protected),
     ("storage=conditional&pause=5.2", "from A", OutcomeClass::Protected),
     (
         "service=chubby&storage=fencing&lockdelay=10&sequencer=checked",
@@ -70,9 +67,8 @@ const CLAIMS: [(&str, &str, OutcomeClass); 37] = [
 
 #[test]
 fn every_run_that_the_article_links_to_ends_as_it_says() {
-    let by_hand = include_str!("../../../src/site/templates/article.html");
     // The links of the cases are tested with the incidents.
-    for link in links(by_hand).into_iter().filter(|link| !link.starts_with("{{")) {
+    for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section)) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
         let outcome = Outcome::of(Query::parse(query).0.params.settled().setup());

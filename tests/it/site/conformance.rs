@@ -112,7 +112,7 @@ fn text_stays_text() {
     results.date = "<i>".into();
     results.versions.insert("etcd".into(), "<u>".into());
     let page = page(&results);
-    assert!(page.contains("&#60;s&#62;&#34;&#38;, safe"));
+    assert!(page.contains("&#60;s&#62;&#34;&#38;, fine"));
     assert!(!["<s>", "<i>", "<u>"].iter().any(|tag| page.contains(tag)));
 }
 

@@ -246,6 +246,11 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     }
 }
 
+/// The keys that get a draw. The veil is no part of a run, and a draw for it would shift every sample.
+fn keys() -> impl Iterator<Item = &'static Key> {
+    KEYS.iter().copied().filter(|key| key.name != "veil")
+}
+
 /// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
 fn small_setups() -> impl Strategy<Value = Params> {
     small_setups_with(|_| true)
@@ -253,13 +258,13 @@ fn small_setups() -> impl Strategy<Value = Params> {
 
 /// The same, but only some keys are drawn. The others have their defaults.
 pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
-    let value = |key: &&'static Key| {
+    let value = |key: &'static Key| {
         if is_drawn(key) { small_value(key) } else { Just(key.default()).boxed() }
     };
-    let values: Vec<_> = KEYS.iter().map(value).collect();
+    let values: Vec<_> = keys().map(value).collect();
     (values, any::<bool>()).prop_map(|(values, is_custom)| {
         let mut query = Query::default();
-        KEYS.iter().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
+        keys().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
         let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
         Params { scenario, ..query.params }.settled()
     })
@@ -280,11 +285,11 @@ prop_compose! {
     /// Every workload with every scenario and fault, and otherwise mostly usual values.
     pub fn workload_setups()(
         small in small_setups(),
-        options in proptest::collection::vec(0..4_u8, KEYS.len()),
+        options in proptest::collection::vec(0..4_u8, keys().count()),
     ) -> Params {
         let mut query = Query::from(small);
         let stays = ["service", "workload", "scenario", "faults", "storage"];
-        for (key, _) in KEYS.iter().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
+        for (key, _) in keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
             (key.set)(&mut query, key.default());
         }
         query.params.settled()

@@ -57,18 +57,21 @@ fn lane(page: Page, who: Node) -> Option<Lane> {
     let sight = page.sight.get();
     match who {
         Node::Client(client) => sight.picture.lanes.clients.get(client.index()).copied(),
-        Node::Server(_) => sight.picture.lanes.lock,
+        Node::Server(_) => Some(sight.picture.lanes.lock),
         Node::Storage => None,
     }
 }
 
-/// The moment below the pointer.
-fn pointed(page: Page, event: &web_sys::MouseEvent) -> (f64, Time) {
-    let left = browser::stage().map_or(0.0, |stage| stage.get_bounding_client_rect().left());
-    let x = f64::from(event.client_x()) - left;
-    let (sight, axis) = (page.sight.get_untracked(), page.axis.get_untracked());
-    let at = axis.time((x - sight.picture.left).clamp(0.0, axis.width()));
-    (x, Time::ZERO + tenth(at.since(Time::ZERO)))
+/// How far the pointer is from the left edge of the picture, in pixels.
+fn pointer_x(event: &web_sys::MouseEvent) -> f64 {
+    f64::from(event.client_x())
+        - browser::stage().map_or(0.0, |stage| stage.get_bounding_client_rect().left())
+}
+
+/// The moment at a place in the picture.
+fn time_at(page: Page, x: f64) -> Time {
+    let at = page.axis.get_untracked().time(x - page.sight.get_untracked().picture.left);
+    Time::ZERO + tenth(at.since(Time::ZERO))
 }
 
 /// Where a moment is in the picture. What is later than the picture stands at its edge, so that it can be
@@ -78,11 +81,61 @@ fn x(picture: &Picture, at: Time) -> f64 {
     picture.left + axis.x(at.min(axis.end())).min(axis.width())
 }
 
-/// Takes hold of a fault. What is done with it until it is let go is one change.
-fn take(page: Page, event: &web_sys::PointerEvent) {
-    browser::capture_pointer(event);
-    page.adjusted.set_value(None);
-    page.holds_axis.set(true);
+/// A drag of a fault or of one of its ends. All that it does is one change.
+#[derive(Clone, Copy)]
+struct Drag {
+    page: Page,
+    /// Where the pointer is, while it is down.
+    pointer: StoredValue<Option<f64>>,
+    /// Whether the axis grows from frame to frame.
+    is_growing: StoredValue<bool>,
+}
+
+impl Drag {
+    fn new(page: Page) -> Drag {
+        Drag { page, pointer: StoredValue::new(None), is_growing: StoredValue::new(false) }
+    }
+
+    fn begin(self, event: &web_sys::PointerEvent) {
+        browser::capture_pointer(event);
+        self.page.adjusted.set_value(None);
+        self.page.held_axis.set(Some(self.page.axis.get_untracked().as_ref().clone()));
+        self.pointer.set_value(Some(pointer_x(event)));
+    }
+
+    /// Tells `follow` the moment below the pointer.
+    fn go_on(self, event: &web_sys::PointerEvent, follow: impl Fn(Time) + 'static) {
+        if self.pointer.get_value().is_none() {
+            return;
+        }
+        self.pointer.set_value(Some(pointer_x(event)));
+        follow(time_at(self.page, pointer_x(event)));
+        if !self.is_growing.get_value() {
+            self.grow(follow);
+        }
+    }
+
+    /// Gives more time room in each frame, for as long as the pointer is at the right edge.
+    fn grow(self, follow: impl Fn(Time) + 'static) {
+        let pointer = self.pointer.try_get_value().flatten();
+        let grown = pointer.and_then(|x| {
+            self.page
+                .axis
+                .get_untracked()
+                .grown_for(x - self.page.sight.get_untracked().picture.left)
+        });
+        self.is_growing.try_set_value(grown.is_some());
+        if let Some((x, axis)) = pointer.zip(grown) {
+            self.page.held_axis.set(Some(axis));
+            follow(time_at(self.page, x));
+            request_animation_frame(move || self.grow(follow));
+        }
+    }
+
+    fn end(self) {
+        self.pointer.set_value(None);
+        self.page.held_axis.set(None);
+    }
 }
 
 fn tenth(time: Duration) -> Duration {
@@ -101,7 +154,8 @@ fn Spot(editor: Editor, who: Node, hint: RwSignal<Option<(f64, f64, String)>>) -
     };
     let added = move |at| times.with_untracked(|times| pressed(times, who, at));
     let point = move |event: web_sys::PointerEvent| {
-        let (x, at) = pointed(page, &event);
+        let x = pointer_x(&event);
+        let at = time_at(page, x);
         let says =
             added(at).map(|fault| times.with_untracked(|it| press_hint(&fault, at, it.params())));
         let top = untrack(|| lane(page, who)).map_or(0.0, |lane| lane.top);
@@ -111,7 +165,7 @@ fn Spot(editor: Editor, who: Node, hint: RwSignal<Option<(f64, f64, String)>>) -
     };
     let press = move |event: web_sys::MouseEvent| {
         hint.set(None);
-        if let Some(fault) = added(pointed(page, &event).1) {
+        if let Some(fault) = added(time_at(page, pointer_x(&event))) {
             editor.add(fault);
         }
     };
@@ -138,26 +192,18 @@ fn Middle(editor: Editor, place: usize) -> impl IntoView {
         Some(format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px"))
     };
     // How far behind its beginning it is held.
-    let held = StoredValue::new(None::<Duration>);
+    let (drag, behind) = (Drag::new(page), StoredValue::new(Duration::ZERO));
     let grab = move |event: web_sys::PointerEvent| {
-        let from = said.get_untracked().and_then(|said| said.at);
-        take(page, &event);
-        held.set_value(from.map(|from| pointed(page, &event).1.since(from)));
+        let from = said.get_untracked().and_then(|said| said.at).unwrap_or_default();
+        drag.begin(&event);
+        behind.set_value(time_at(page, pointer_x(&event)).since(from));
     };
-    let pull = move |event: web_sys::PointerEvent| {
-        if let Some(behind) = held.get_value() {
-            let to = pointed(page, &event).1.since(Time::ZERO + behind);
-            editor.reword(
-                Change::Adjustment(schema::FAULTS.name),
-                place,
-                Word::At(Time::ZERO + to),
-            );
-        }
+    let follow = move |at: Time| {
+        let to = Time::ZERO + at.since(Time::ZERO + behind.get_value());
+        editor.reword(Change::Adjustment(schema::FAULTS.name), place, Word::At(to));
     };
-    let drop = move |_: web_sys::PointerEvent| {
-        held.set_value(None);
-        page.holds_axis.set(false);
-    };
+    let pull = move |event| drag.go_on(&event, follow);
+    let drop = move |_: web_sys::PointerEvent| drag.end();
     view! {
         <div
             class="middle"
@@ -206,21 +252,10 @@ fn End(editor: Editor, place: usize, is_end: bool) -> impl IntoView {
             editor.reword(Change::Adjustment(schema::FAULTS.name), place, word);
         }
     };
-    let is_held = StoredValue::new(false);
-    let grab = move |event: web_sys::PointerEvent| {
-        take(page, &event);
-        is_held.set_value(true);
-    };
-    let drop = move || {
-        is_held.set_value(false);
-        page.holds_axis.set(false);
-    };
-    let pull = move |event: web_sys::PointerEvent| {
-        if is_held.get_value() {
-            let (_, to) = pointed(page, &event);
-            let from = said.get_untracked().and_then(|said| said.at).filter(|_| is_end);
-            set(to.since(from.unwrap_or(Time::ZERO)));
-        }
+    let drag = Drag::new(page);
+    let follow = move |to: Time| {
+        let from = said.get_untracked().and_then(|said| said.at).filter(|_| is_end);
+        set(to.since(from.unwrap_or(Time::ZERO)));
     };
     let press = move |event: web_sys::KeyboardEvent| {
         let steps = [STEP, STEP * 10];
@@ -242,12 +277,12 @@ fn End(editor: Editor, place: usize, is_end: bool) -> impl IntoView {
             aria-valuetext=move || seconds(value())
             hidden=move || at().is_none()
             style=style
-            on:pointerdown=grab
-            on:pointermove=pull
-            on:pointerup=move |_| drop()
-            on:pointercancel=move |_| drop()
+            on:pointerdown=move |event| drag.begin(&event)
+            on:pointermove=move |event| drag.go_on(&event, follow)
+            on:pointerup=move |_| drag.end()
+            on:pointercancel=move |_| drag.end()
             on:focus=move |_| page.adjusted.set_value(None)
-            on:blur=move |_| drop()
+            on:blur=move |_| drag.end()
             on:keydown=press
         ></button>
     }

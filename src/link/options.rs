@@ -1,0 +1,29 @@
+//! The settings that have no place of their own in the sentence above a picture.
+
+use super::{KEYS, Key, Params, Query, schema};
+
+/// What the sentence has a control for.
+static IN_SENTENCE: [&Key; 9] = [
+    &schema::SERVICE,
+    &schema::WORKLOAD,
+    &schema::SCENARIO,
+    &schema::STORAGE,
+    &schema::MARK,
+    &schema::LEASE,
+    &schema::PAUSE,
+    &schema::EVERY,
+    &schema::FAULTS,
+];
+
+/// The settings that have a control outside of the sentence.
+pub fn options() -> impl Iterator<Item = &'static Key> {
+    KEYS.iter().copied().filter(|key| key.has_control() && !IN_SENTENCE.contains(key))
+}
+
+/// The options that matter for a run and do not have their default, with its library and the times
+/// at which its clients start.
+pub fn changed_options(params: &Params) -> impl Iterator<Item = &'static Key> + use<> {
+    let query = Query::from(params.settled());
+    let keys = [&schema::LIBRARY].into_iter().chain(options()).chain([&schema::STARTS]);
+    keys.filter(move |key| (key.matters)(&query.params) && (key.get)(&query) != key.default())
+}
