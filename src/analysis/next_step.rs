@@ -27,14 +27,12 @@ pub enum Variation {
     FirstRun,
     /// It is the next scenario in the list.
     NextScenario,
-
     /// A wakes up after B has got the lock, and before B writes.
     WakesInGap,
     /// etcd takes the place of a service that has forgotten the lock.
     Etcd,
     /// A's session is ended.
     Revoked,
-
     /// A freezes instead of crashing.
     ComesBack,
     /// A freezes, as in the first run.

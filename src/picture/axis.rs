@@ -55,6 +55,7 @@ impl TimeAxis {
         if room / end >= needed {
             return TimeAxis::with_tears(&[], room / end, width);
         }
+        let for_turns = scale_for_turns(runs, width);
         let mut moments: Vec<Time> = runs.iter().flat_map(|run| moments(run)).collect();
         moments.sort_unstable();
         moments.dedup();
@@ -68,7 +69,7 @@ impl TimeAxis {
             if !long.is_empty() {
                 let torn: f64 = long.iter().map(|(from, to)| to - from - length).sum();
                 let wider = (room - TEAR * long.len() as f64) / (end - torn);
-                let shows_turns = scale >= scale_for_turns(runs, width);
+                let shows_turns = scale >= for_turns;
                 if length * wider < least_stretch(runs, long.len() == 1 || shows_turns) {
                     break;
                 }

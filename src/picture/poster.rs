@@ -2,7 +2,6 @@
 
 use super::metrics::width;
 use super::palette::Ink;
-
 use super::scene::{Scene, Shown};
 use super::shape::{Look, Shape, Text};
 use super::timeline::Picture;

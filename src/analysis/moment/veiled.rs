@@ -26,7 +26,6 @@ fn meaning(kind: EventKind) -> Option<Meaning> {
         EventKind::Checked { good: true } => {
             lock(LockMoment::Checked { is_clock_right: true, is_lost_before_write: false })
         }
-
         EventKind::Read { value, .. } => work(WorkMoment::Read { value, role: None }),
         EventKind::WriteSent { token, .. } => work(WorkMoment::Sent { token, is_slow: false }),
         EventKind::WriteAnswered { accepted } => work(WorkMoment::Answered { accepted }),

@@ -48,7 +48,6 @@ pub struct Background<J: Task> {
     pub state: RwSignal<TaskState>,
     /// Rises whenever more is known.
     revision: RwSignal<u32>,
-
     input: Signal<Option<J::Input>>,
     /// The task, and what it is about.
     task: StoredValue<Option<(J, J::Input)>, LocalStorage>,
@@ -71,7 +70,6 @@ impl<J: Task> Background<J> {
         let work = Background {
             state: RwSignal::new(TaskState::Begun),
             revision: RwSignal::new(0),
-
             input,
             task: StoredValue::new_local(None),
             slices: StoredValue::new_local(None),
@@ -136,7 +134,6 @@ impl<J: Task> Background<J> {
             return;
         };
         self.task.set_value(Some((J::begin(&input), input)));
-
         self.state.set(TaskState::Begun);
         self.publish();
         self.proceed();

@@ -98,7 +98,7 @@ fn Form(page: Page, bounds: RwSignal<Bounds>) -> impl IntoView {
     };
     let violations = Property::SEARCHABLE.iter().map(|&one| {
         let is_chosen = move || bounds.get().property == one;
-let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_chosen();
+        let is_idle = move || !one.applies_to(page.query.get().params.workload) && !is_chosen();
         view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
     });
     let numbers = (0..=Bounds::MOST).map(|number| {
