@@ -17,7 +17,7 @@ use crate::{browser, conformance, site};
 pub enum Suite {
     /// rustfmt, Clippy and rustdoc.
     Lints,
-    /// All tests that need nothing but Rust.
+    /// All tests that need nothing but Rust, with every input of each sweep.
     Native,
     /// Licences and sources of the dependencies.
     Dependencies,
@@ -38,7 +38,7 @@ impl Suite {
         match self {
             Suite::Lints => lints(sh),
             Suite::Native => step("Native tests", || {
-                cmd!(sh, "cargo test --locked --features ssr").run()?;
+                cmd!(sh, "cargo test --locked --features ssr --config .cargo/sweeps.toml").run()?;
                 Ok(cmd!(sh, "cargo test --locked --package xtask").run()?)
             }),
             Suite::Dependencies => {

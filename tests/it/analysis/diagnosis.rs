@@ -6,7 +6,7 @@ use lock_simulator::sim::{
     EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind,
 };
 
-use crate::support::{Played, any_setups, link, linked, run, sample};
+use crate::support::{Played, any_setups, link, linked, run, sample, sweep};
 
 fn causes(link: &str) -> Vec<String> {
     let trace = linked(link);
@@ -19,7 +19,7 @@ fn causes(link: &str) -> Vec<String> {
 
 #[test]
 fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes() {
-    for Played { params, trace } in sample(any_setups()).take(1_000).map(run) {
+    for Played { params, trace } in sample(any_setups()).take(sweep::inputs(1_000)).map(run) {
         let Trace { events, outcome, .. } = trace;
         let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
         let died = |client| {
@@ -40,7 +40,7 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
 
 #[test]
 fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
-    for params in sample(any_setups()).take(3_000) {
+    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
         let (diagnosis, link) = (diagnose(&params, &run(params)), link(&params));
         let stays = |harm: Property, causes: &[_]| {
             harm.is_in(&Outcome::of(without(&params, causes).setup()))
@@ -70,7 +70,7 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
 
 #[test]
 fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
-    for params in sample(any_setups()).take(10_000) {
+    for params in sample(any_setups()).take(sweep::inputs(10_000)) {
         let outcome = Outcome::of(params.setup());
         assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&params));
     }

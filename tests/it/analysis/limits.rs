@@ -11,6 +11,7 @@ use proptest::prelude::any;
 
 use crate::support::{
     A, B, Played, acquired, any_setups, link, linked, millis, run, sample, search_bases, seconds,
+    sweep,
 };
 
 /// The limits of a link, in words.
@@ -32,7 +33,7 @@ fn locks() -> impl Iterator<Item = Params> {
         "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
-    sample(any_setups()).take(400).chain(rare.map(|link| linked(link).params))
+    sample(any_setups()).take(sweep::inputs(400)).chain(rare.map(|link| linked(link).params))
 }
 
 pub(super) fn costs_the_lock(trace: &Played) -> bool {
@@ -151,7 +152,7 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
     let (mut tried, mut costly) = (0, Vec::new());
-    for params in search_bases().take(150) {
+    for params in search_bases().take(sweep::inputs(150)) {
         let Ok(length) = Limits::of(&params).freeze.length else { continue };
         let gap = millis(1) + params.jitter;
         for second in [B, A] {
@@ -184,7 +185,7 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
         }
     }
     assert!(costly.is_empty(), "{}", costly.join("\n"));
-    assert!(tried > 3_000, "only {tried} starts were tried");
+    assert!(tried > sweep::hits(3_000), "only {tried} starts were tried");
 }
 
 #[test]
@@ -198,7 +199,7 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
 
 #[test]
 fn each_witness_shows_its_answer() {
-    for params in sample(any_setups()).take(600) {
+    for params in sample(any_setups()).take(sweep::inputs(600)) {
         let (own, link) = (Limits::of(&params), link(&params));
         assert!(
             own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),
@@ -217,7 +218,9 @@ fn each_witness_shows_its_answer() {
 
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
-    for params in search_bases().filter(|it| Limits::of(it).loss == Loss::RuledOut).take(40) {
+    for params in
+        search_bases().filter(|it| Limits::of(it).loss == Loss::RuledOut).take(sweep::inputs(40))
+    {
         let bounds = Bounds::usual(Property::worst(params.workload));
         assert_eq!(Search::new(&params, bounds).finish().query(), None);
     }
@@ -230,7 +233,7 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-    let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(150);
+    let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::inputs(150));
     for params in once_wrong.map(|link| linked(link).params).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
         if let Some(found) = Search::new(&params, bounds).finish().counterexample {
@@ -277,7 +280,7 @@ fn a_lock_without_expiry_survives_any_freeze_and_no_crash() {
 
 #[test]
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
-    for service in ServiceKind::WORDS {
+    for service in sweep::listed(ServiceKind::WORDS) {
         for workload in ["update", "cron"] {
             let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
             let params = linked(&lock).params;

@@ -10,7 +10,7 @@ use lock_simulator::link::Query;
 use lock_simulator::sim::{Ended, EventKind, FaultKind, ServiceKind};
 use lock_simulator::text::{Voice, log, say};
 
-use crate::support::{any_setups, sample};
+use crate::support::{any_setups, sample, sweep};
 
 fn run(link: &str) -> Run {
     Run::of(Query::parse(link).0.params)
@@ -40,7 +40,7 @@ fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
 
 #[test]
 fn the_log_has_one_line_for_each_step() {
-    for run in sample(any_setups()).take(200).map(Run::of) {
+    for run in sample(any_setups()).take(sweep::inputs(200)).map(Run::of) {
         let steps = moments(&run).into_iter().filter(|moment| moment.is_step);
         assert!(steps.map(|it| it.event).eq(log(&run).iter().map(|line| line.event)));
     }

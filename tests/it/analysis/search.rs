@@ -1,6 +1,6 @@
 //! What searches find, and what they do not.
 
-use crate::support::{seconds, services_and_policies, with_tokens};
+use crate::support::{seconds, services_and_policies, sweep, with_tokens};
 use lock_simulator::analysis::search::{Findings, Scope, Search, SearchProgress};
 use lock_simulator::link::{Bounds, Kinds, Params, Query, Renewal};
 use lock_simulator::sim::{Duration, Outcome, Policy, Property, ServiceKind};
@@ -117,7 +117,7 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
 
 #[test]
 fn with_fencing_no_late_write_overwrites_a_later_value() {
-    for &service in with_tokens() {
+    for &service in sweep::listed(with_tokens()) {
         let fenced = Params { service, storage: Policy::Fencing, ..Params::default() };
         assert_eq!(search(fenced, bounds("overwritten")).counterexample, None, "{service:?}");
         let two = bounds("overwritten:2:pause.delay");
@@ -127,7 +127,7 @@ fn with_fencing_no_late_write_overwrites_a_later_value() {
 
 #[test]
 fn with_fencing_an_update_can_be_lost_and_with_marked_reads_none() {
-    for &service in with_tokens() {
+    for &service in sweep::listed(with_tokens()) {
         let fenced = Params { service, storage: Policy::Fencing, ..Params::default() };
         let bounds = Bounds::default();
         let run = search(fenced, bounds).counterexample.expect("there is such a run");
@@ -207,13 +207,13 @@ fn no_service_loses_data_because_of_one_message() {
 
 #[test]
 fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
-    for (service, kinds) in [
+    for (service, kinds) in sweep::listed([
         (ServiceKind::Etcd, "pause.delay.cut"),
         (ServiceKind::ZooKeeper, "pause.delay.cut"),
         (ServiceKind::Chubby, "pause.delay.cut"),
         (ServiceKind::Redis, "pause.delay.cut"),
         (ServiceKind::Redlock, "pause.delay"),
-    ] {
+    ]) {
         let plain = quick(Params { service, ..Params::default() });
         let renews = Params { renew: Renewal::On, abort_on_lease_loss: true, ..plain };
         for (params, kinds) in [(plain, kinds), (renews, "pause.delay")] {

@@ -1,7 +1,10 @@
 //! Compares the search with trying all schedules one by one.
 
-use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{A, any_setups, link, linked, sample, search_bases};
+use crate::support::{
+    schedules::{Tried, size, try_all},
+    sweep,
+};
 use lock_simulator::analysis::search::{Scope, Search, SearchAnswer, base};
 use lock_simulator::link::{Bounds, Kinds, Params, Query};
 use lock_simulator::sim::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
@@ -43,7 +46,7 @@ fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
 
 #[test]
 fn the_search_agrees_with_brute_force_for_one_fault() {
-    for link in [
+    for link in sweep::listed([
         "lease=2&latency=100",
         "lease=2&latency=0&check=on&storage=fencing",
         "lease=2&renew=on&obey=on&clients=3",
@@ -64,14 +67,14 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
         "service=shedlock&lease=1&retry=500",
         "service=shedlock&lease=1&retry=500&dbtime=on&storage=transaction",
         "service=consul&lockdelay=1&latency=0",
-    ] {
+    ]) {
         assert_agree(link, Kinds::ALL, 1);
     }
 }
 
 #[test]
 fn the_search_agrees_with_brute_force_for_two_faults() {
-    for (link, kinds) in [
+    for (link, kinds) in sweep::listed([
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
@@ -80,18 +83,18 @@ fn the_search_agrees_with_brute_force_for_two_faults() {
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "restart.crash"),
         ("service=kubernetes&lease=1&interval=0.5&work=0&latency=100", "delay.crash.revoke"),
         ("service=postgres&keepalive=1&work=0&latency=100", "delay.crash.failover"),
-    ] {
+    ]) {
         assert_agree(link, Kinds::read(kinds, '.').expect("these are kinds"), 2);
     }
 }
 
 #[test]
 fn faults_that_the_run_has_stay_in_it() {
-    for link in [
+    for link in sweep::listed([
         "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
         "lease=2&latency=100&faults=pause:A:work:2,delay:B-storage:write:1",
         "lease=2&latency=100&faults=cut:A-service:1:2,failover:service:1",
-    ] {
+    ]) {
         assert_agree(link, Kinds::ALL, 1);
     }
 }
@@ -142,7 +145,7 @@ fn the_search_agrees_with_brute_force_with_every_key() {
     // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
     // The model checker covers such runs.
     let is_small = |params: &Params| most_steps(params) <= 400;
-    for params in search_bases().filter(is_small).take(40) {
+    for params in search_bases().filter(is_small).take(sweep::inputs(40)) {
         assert_agree_on(params, Kinds::ALL, 1);
     }
 }
@@ -161,7 +164,7 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
         "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
-    for params in sample(any_setups()).take(10_000).chain([retried.params]) {
+    for params in sample(any_setups()).take(sweep::inputs(10_000)).chain([retried.params]) {
         let outcome = Outcome::of(base(&params).setup());
         for &bad in Property::SEARCHABLE {
             let found =
@@ -179,14 +182,14 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
 
 #[test]
 fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
-    for link in [
+    for link in sweep::listed([
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
         "workload=leader&service=postgres&interval=1&deadline=1&keepalive=2&work=1&latency=0",
         "workload=cron&service=shedlock&lease=1&every=2&hold=1&latency=0",
-    ] {
+    ]) {
         assert_agree(link, Kinds::ALL, 1);
     }
 }

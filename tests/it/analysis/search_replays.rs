@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use crate::support::{custom_setups, setups};
+use crate::support::{custom_setups, setups, sweep};
 use lock_simulator::analysis::search::{Scope, Search, base};
 use lock_simulator::link::{Bounds, Kinds, Params, Query};
 use lock_simulator::sim::{FaultKind, Outcome, Property, ServiceKind};
@@ -55,7 +55,8 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
     let (tried, found) = (Cell::new(0), Cell::new(0));
     // The share at the end would fail by chance with a new seed each time.
     let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
-    let mut runner = TestRunner::new_with_rng(ProptestConfig::with_cases(1_000), random);
+    let mut runner =
+        TestRunner::new_with_rng(ProptestConfig::with_cases(sweep::inputs(1_000) as u32), random);
     let outcome = runner.run(&(any_setups(), any_bounds()), |(given, bounds)| {
         tried.set(tried.get() + 1);
         let mut search = Search::new(&given, bounds);

@@ -1,6 +1,6 @@
 //! Compares the search with a model checker.
 
-use crate::support::model;
+use crate::support::{model, sweep};
 
 use crate::support::{search_bases, seconds, services_and_policies};
 use lock_simulator::analysis::search::Search;
@@ -30,7 +30,7 @@ fn linked(link: &str) -> Params {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
-    for params in services_and_policies() {
+    for params in sweep::listed(services_and_policies()) {
         let quick = Params {
             lease: seconds(2),
             work: Duration::ZERO,
@@ -58,14 +58,14 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
-    for (link, kinds) in [
+    for (link, kinds) in sweep::listed([
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
         ("service=zookeeper&lease=1&tick=0.5&work=0&storage=fencing", "delay.crash.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
-    ] {
+    ]) {
         let kinds = Kinds::read(kinds, '.').expect("these are kinds");
         for bad in possible_in(&linked(link)) {
             assert_agree(linked(link), Bounds { property: bad, max_faults: 2, kinds });
@@ -88,7 +88,7 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (number, params) in search_bases().take(25).enumerate() {
+    for (number, params) in search_bases().take(sweep::inputs(25)).enumerate() {
         let possible = possible_in(&params);
         let bad = possible[number % possible.len()];
         assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
@@ -97,12 +97,12 @@ fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
-    for link in [
+    for link in sweep::listed([
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
-    ] {
+    ]) {
         let params = linked(link);
         for bad in possible_in(&params) {
             assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });

@@ -9,6 +9,7 @@ use lock_simulator::text::check::lookup::look_up;
 use lock_simulator::text::check::symptoms::{Likelihood, symptom_words};
 
 use super::{advice, checks, query};
+use crate::support::sweep;
 
 fn inputs(query: &CheckQuery) -> Vec<Input> {
     let Form { lock, more, purpose, needs } = Form::of(query);
@@ -45,7 +46,7 @@ fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
 
 #[test]
 fn every_setting_that_makes_a_difference_has_a_field() {
-    for check in checks().take(200) {
+    for check in checks().take(sweep::inputs(200)) {
         let (usual, own) =
             (query(check.print().split('&').next().expect("a lock")), Query::from(check.lock));
         let is_set = |key: &&&Key| {
@@ -59,7 +60,7 @@ fn every_setting_that_makes_a_difference_has_a_field() {
 
 #[test]
 fn every_field_takes_its_own_value_and_its_choices_and_explains_nonsense() {
-    for check in checks().take(100) {
+    for check in checks().take(sweep::inputs(100)) {
         for input in inputs(&check) {
             let (value, choices) = (input.value(&check), input.choices(&check));
             let said = format!("{} of {}", input.key(), check.print());

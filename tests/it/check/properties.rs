@@ -12,11 +12,11 @@ use lock_simulator::text::check::Answer;
 use lock_simulator::text::check::form::Input;
 
 use super::checks;
-use crate::support::{B, run, seconds};
+use crate::support::{B, run, seconds, sweep};
 
-/// Sixteen checks of each library and each bare service.
+/// Sixteen checks of each library and each bare service, or a sample of them.
 pub static ADVICE: LazyLock<Vec<Advice>> =
-    LazyLock::new(|| checks().take(19 * 16).map(|it| advise(&it)).collect());
+    LazyLock::new(|| checks().take(sweep::inputs(19 * 16)).map(|it| advise(&it)).collect());
 
 /// Each check that has a proposal, with that proposal.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
@@ -37,7 +37,10 @@ fn assert_all<T>(
 #[test]
 fn the_sample_has_each_verdict_often() {
     for verdict in Verdict::ALL {
-        assert!(ADVICE.iter().filter(|it| it.verdict() == *verdict).count() >= 15, "{verdict:?}");
+        assert!(
+            ADVICE.iter().filter(|it| it.verdict() == *verdict).count() >= sweep::hits(15).max(1),
+            "{verdict:?}"
+        );
     }
 }
 
@@ -107,7 +110,7 @@ fn work_that_outlasts_a_lease_without_renewal_always_fails() {
                     * if lock.profile().lock_delay().is_zero() { 1 } else { 2 }
     };
     let cases: Vec<&Advice> = ADVICE.iter().filter(outlasts).collect();
-    assert!(cases.len() >= 15);
+    assert!(cases.len() >= sweep::hits(15).max(1));
     assert_all(cases.into_iter().map(|it| (it, ())), |advice, ()| {
         advice.verdict() != Verdict::Keep && advice.row(Need::Work).is_some_and(|it| !it.now.is_met)
     });
@@ -261,11 +264,11 @@ fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived
             };
             let found =
                 Search::new(&Params { starts, ..lock }, bounds).with_budget(200_000).finish();
-            searched.set(searched.get() + u32::from(found.answer() != SearchAnswer::Incomplete));
+            searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
             found.counterexample.is_none_or(|it| {
                 !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.length()))
             })
         })
     });
-    assert!(searched.get() >= 100, "only {} searches were complete", searched.get());
+    assert!(searched.get() >= sweep::hits(100), "only {} searches were complete", searched.get());
 }

@@ -10,7 +10,7 @@ use lock_simulator::sim::{ServiceKind, WorkloadKind};
 use lock_simulator::text::sentence;
 use proptest::prelude::*;
 
-use crate::support::{any_setups, link, sample};
+use crate::support::{any_setups, link, sample, sweep};
 
 /// Values that a reader can set.
 static TYPED: [(&Key, &str); 8] = [
@@ -71,7 +71,9 @@ fn after_any_choices_the_link_has_no_setting_that_the_reader_neither_typed_nor_s
     let steps = prop::collection::vec((0..4_usize, any::<prop::sample::Index>()), 1..8);
     let stops = Position::all().map(|it| it.stop().query().params);
     let starts: Vec<Params> = stops.chain(LibraryId::ALL.iter().map(|it| it.params())).collect();
-    for (mut params, steps) in sample((prop::sample::select(starts), steps)).take(1_500) {
+    for (mut params, steps) in
+        sample((prop::sample::select(starts), steps)).take(sweep::inputs(1_500))
+    {
         let mut picker = Picker::default();
         let mut typed: Vec<&Key> = Vec::new();
         for (kind, which) in steps {
@@ -116,7 +118,7 @@ fn the_sentence_names_what_a_verdict_blames() {
 #[test]
 fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
     let mut causes = 0;
-    for run in sample(any_setups()).take(1_500).map(Run::of) {
+    for run in sample(any_setups()).take(sweep::inputs(1_500)).map(Run::of) {
         let (params, custom) = (run.params, run.params.as_custom());
         for finding in diagnose(&params, &run.trace).findings {
             for cause in finding.causes.into_iter().chain(finding.conditions) {
@@ -146,5 +148,5 @@ fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
             }
         }
     }
-    assert!(causes > 500, "{causes}");
+    assert!(causes > sweep::hits(500), "{causes}");
 }

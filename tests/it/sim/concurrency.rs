@@ -7,7 +7,7 @@ use lock_simulator::sim::{Duration, EventKind, Span, SpanKind, Trace};
 use lock_simulator::text::log_text;
 
 use super::production::remedy;
-use crate::support::{link, linked, run, said, sample, spans_of, workload_setups};
+use crate::support::{link, linked, run, said, sample, spans_of, sweep, workload_setups};
 
 const OVERRUN: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
 const TWO_LEADERS: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
@@ -77,7 +77,7 @@ fn has_two_at_work(trace: &Trace) -> bool {
 fn no_verdict_calls_a_run_safe_in_which_two_worked_at_once_without_a_check() {
     let runs = sample(workload_setups()).filter(|it| it.workload.repeats()).map(run);
     let short = runs.filter(|it| it.events.len() < 2_000);
-    for trace in short.filter(|it| has_two_at_work(it)).take(200) {
+    for trace in short.filter(|it| has_two_at_work(it)).take(sweep::inputs(200)) {
         let (link, said) = (link(&trace.params), said(&trace));
         assert!(trace.outcome.is_guarded || trace.outcome.class() <= Concurrent, "{link}");
         assert!(said.contains(" at once for "), "{link}: {said}");

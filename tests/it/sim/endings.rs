@@ -6,7 +6,7 @@ use lock_simulator::sim::{
 };
 use lock_simulator::text::sentence;
 
-use crate::support::{A, B, acquired, any_setups, at, link, linked, run, sample, seconds};
+use crate::support::{A, B, acquired, any_setups, at, link, linked, run, sample, seconds, sweep};
 
 /// Runs that come to an end by themselves. With jitter or a pool, every further period is another
 /// throw of the dice, so no run is long enough.
@@ -27,7 +27,7 @@ fn with_idle_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
 #[test]
 fn running_on_after_the_end_shows_no_new_kind_of_harm() {
     let mut wrong = Vec::new();
-    for (params, trace) in finished_runs().take(6_000) {
+    for (params, trace) in finished_runs().take(sweep::inputs(6_000)) {
         let later = trace.end + trace.end.since(Time::ZERO) * 2 + seconds(100);
         let Some((longer, after)) = with_idle_fault(&params, later) else { continue };
         let harms = Property::ALL.iter().filter(|it| it.severity() < OutcomeClass::Incomplete);
@@ -40,7 +40,7 @@ fn running_on_after_the_end_shows_no_new_kind_of_harm() {
 #[test]
 fn a_fault_that_touches_nothing_does_not_change_the_class() {
     let mut wrong = Vec::new();
-    for (number, (params, trace)) in (0..6_000).zip(finished_runs()) {
+    for (number, (params, trace)) in (0..).zip(finished_runs().take(sweep::inputs(6_000))) {
         let start = Time::ZERO + trace.end.since(Time::ZERO) * (number % 16) / 8;
         let Some((longer, after)) = with_idle_fault(&params, start) else { continue };
         if after.class() != trace.outcome.class() {
@@ -57,7 +57,9 @@ fn a_fault_that_touches_nothing_does_not_change_the_class() {
 
 #[test]
 fn a_scenario_and_the_link_of_its_custom_form_give_the_same_events() {
-    for params in sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(2_000) {
+    for params in
+        sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(2_000))
+    {
         let custom = linked(&link(&params.as_custom()));
         assert!(custom.events == run(params).events, "{}", link(&params));
     }
@@ -65,7 +67,9 @@ fn a_scenario_and_the_link_of_its_custom_form_give_the_same_events() {
 
 #[test]
 fn the_sentence_shows_each_setting_that_a_scenario_changes() {
-    for params in sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(1_000) {
+    for params in
+        sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(1_000))
+    {
         let (given, custom) = (Query::from(params), Query::from(params.as_custom()));
         let sentence = sentence(&run(params).sorted());
         let changed = KEYS.iter().filter(|key| (key.get)(&given) != (key.get)(&custom));

@@ -12,7 +12,7 @@ use lock_simulator::text::class_name;
 use super::production::remedy;
 use crate::support::{
     A, B, Played, acquired, any_setups, at, ended, ending, fates, has, link, linked, run, said,
-    sample, seconds, when,
+    sample, seconds, sweep, when,
 };
 
 fn elected(link: &str) -> Played {
@@ -131,7 +131,7 @@ fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() 
 
 #[test]
 fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
-    for params in sample(any_setups()).take(2_000) {
+    for params in sample(any_setups()).take(sweep::inputs(2_000)) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
             let params = (Params { service, storage: Policy::Transaction, ..params }).settled();
             assert_eq!(Outcome::of(params.setup()).lost_updates, 0, "{}", link(&params));

@@ -14,7 +14,7 @@ use lock_simulator::sim::{
 use lock_simulator::text::log_text;
 
 use crate::support::{
-    A, B, PROMPT, Played, acquired, at, has, link, linked, run, said, sample, seconds,
+    A, B, PROMPT, Played, acquired, at, has, link, linked, run, said, sample, seconds, sweep,
     workload_setups,
 };
 
@@ -148,7 +148,7 @@ fn a_run_that_is_cut_short_says_so_and_is_not_stuck() {
 fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
     let stuck =
         sample(workload_setups()).map(run).filter(|it| it.outcome.ending == Ending::Deadlock);
-    for trace in stuck.take(150) {
+    for trace in stuck.take(sweep::inputs(150)) {
         // A fault without any effect keeps the run going until its time.
         let idle = Fault::pause(A, seconds(0)).starting(Start::At(trace.end + seconds(200)));
         let mut longer = trace.params.as_custom();

@@ -8,6 +8,7 @@ mod incidents;
 mod metrics;
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 /// How the templates escape an ampersand.
 const AMPERSAND: &str = "&#38;";
@@ -18,8 +19,9 @@ fn root() -> &'static Path {
 
 /// A generated file, made anew.
 fn generated(name: &str) -> String {
-    let files = lock_simulator::site::files(root()).expect("the files can be made");
-    files.into_iter().find(|(path, _)| path.ends_with(name)).expect("there is such a file").1
+    static FILES: LazyLock<Vec<(String, String)>> =
+        LazyLock::new(|| lock_simulator::site::files(root()).expect("the files can be made"));
+    FILES.iter().find(|(path, _)| path.ends_with(name)).expect("there is such a file").1.clone()
 }
 
 /// The queries of the links in some HTML.

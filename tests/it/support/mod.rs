@@ -3,6 +3,7 @@
 pub mod model;
 mod random;
 pub mod schedules;
+pub mod sweep;
 
 use std::sync::LazyLock;
 
