@@ -15,11 +15,17 @@ export function showWaiting(query) {
   place.querySelector(".why").textContent = "";
 }
 
+/** Lets `preview` draw the run that the page waits for, unless the reader has begun to change it. */
+export function showPreview(preview) {
+  const isUntouched = !queue.length && !place.contains(document.activeElement);
+  if (place.matches(".waiting") && isUntouched && preview()) place.classList.add("previewed");
+}
+
 /** Says that the program did not start, above some static HTML. */
 export function showFailure(error, html) {
   console.error(error);
   recording.abort();
-  place.classList.remove("waiting");
+  place.classList.remove("waiting", "previewed");
   place.innerHTML = html;
   place.querySelector(".lk")?.toggleAttribute("inert", true);
   document.documentElement.dataset.failed = "";
@@ -55,7 +61,7 @@ const recorders = {
 };
 for (const [type, record] of Object.entries(recorders)) document.body.addEventListener(type, record, { signal: recording.signal });
 
-/** Replaces the static HTML. `mount` is that of the loaded program. */
+/** Replaces the static HTML. `mount` puts the components in its place. */
 export async function start(mount) {
   // A control that is replaced now would lose half a number, a click or its open list.
   while (isTyping || document.querySelector(":is(button:active, input:active, a:active, select:open)"))
@@ -65,7 +71,7 @@ export async function start(mount) {
   mount();
   // The program's effects add its listeners in a microtask.
   await null;
-  place.classList.remove("waiting");
+  place.classList.remove("waiting", "previewed");
   if (!focused.isConnected) {
     successor(focused)?.focus({ preventScroll: true });
     successor(focused)?.select?.();

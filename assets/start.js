@@ -1,5 +1,5 @@
 // Loads and starts the program of a page.
-import { showFailure, showWaiting, start } from "./replay.js";
+import { showFailure, showPreview, showWaiting, start } from "./replay.js";
 
 const { script, wasm } = document.querySelector("script[data-script]").dataset;
 const at = (file) => new URL(file, document.baseURI);
@@ -13,7 +13,12 @@ if (["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${loc
 async function load() {
   const [program, code] = await Promise.all([import(at(script)), fetch(at(wasm))]);
   await program.default({ module_or_path: code });
-  await start(program.mount);
+  const components = program.components();
+  // The request for them leaves in a microtask, and is under way while the run is drawn.
+  await null;
+  showPreview(program.preview);
+  const loaded = await components;
+  await start(() => loaded.mount(() => new Worker(new URL("worker.js", at(script)), { type: "module" })));
 }
 
 const first = document.getElementById("simulator").innerHTML;

@@ -53,7 +53,7 @@ const DRAWN: [&str; 4] = [
 ];
 
 fn scene(link: &str) -> Scene {
-    Scene::new(Query::parse(link).0.params.settled(), None)
+    Scene::new(Query::parse(link).0.params.settled())
 }
 
 /// The picture as the page lays it out, without painting it.

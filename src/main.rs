@@ -1,23 +1,46 @@
-//! The page's program.
+//! The page's program. `assets/start.js` calls its functions in the order in which they stand here.
 
+use lock_simulator::app;
+use wasm_bindgen::JsError;
 use wasm_bindgen::prelude::wasm_bindgen;
+use web_sys::js_sys::Function;
 
-/// Replaces the static simulator. `assets/start.js` calls this when it interrupts no reader.
+/// Fetches the components of the page.
+///
+/// # Errors
+///
+/// If their code cannot be loaded.
 #[wasm_bindgen]
-pub fn mount() {
-    lock_simulator::app::mount();
+pub async fn components() -> Result<Components, JsError> {
+    app::components().await.map(Components).map_err(|error| JsError::new(&error.to_string()))
 }
 
-/// Answers a request of the check's page. `assets/worker.js` calls this.
+/// Shows the run of the address meanwhile. Returns whether it did.
+#[wasm_bindgen]
+pub fn preview() -> bool {
+    app::preview()
+}
+
+/// The components of the page, once their code is there.
+#[wasm_bindgen]
+pub struct Components(app::Mount);
+
+#[wasm_bindgen]
+impl Components {
+    /// Replaces the static HTML. `start_worker` returns a new worker that runs `assets/worker.js`.
+    pub fn mount(self, start_worker: Function) {
+        app::mount(self.0, start_worker);
+    }
+}
+
+/// Replies to a message to that worker.
 ///
 /// # Errors
 ///
 /// If the code for that cannot be loaded.
 #[wasm_bindgen]
-pub async fn work(request: String) -> Result<String, wasm_bindgen::JsError> {
-    lock_simulator::app::work(request)
-        .await
-        .map_err(|error| wasm_bindgen::JsError::new(&error.to_string()))
+pub async fn work(message: String) -> Result<String, JsError> {
+    app::work(&message).await.map_err(|error| JsError::new(&error.to_string()))
 }
 
 fn main() {}

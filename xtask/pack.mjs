@@ -31,10 +31,7 @@ function write(folder, files) {
 /** Compresses files into packs. A usual run has its own, and so has a chunk that loads on demand. */
 function pack(files) {
   const groups = {};
-  for (const file of files) {
-    const name = basename(file);
-    (groups[/^split_|\.html$/.test(name) ? name.split(".")[0] : "program"] ??= []).push([name, readFileSync(file)]);
-  }
+  for (const [name, bytes] of files) (groups[/^split_(?!page|common)|\.html$/.test(name) ? name.split(".")[0] : "program"] ??= []).push([name, bytes]);
   return Object.fromEntries(Object.entries(groups).map(([name, group]) => {
     let end = 0;
     const ranges = Object.fromEntries(group.map(([file, bytes]) => [file, [end, (end += bytes.length)]]));
@@ -42,18 +39,8 @@ function pack(files) {
   }));
 }
 
-// No figure opens the check.
-const program = pack([...list(site).filter((file) => /(?<!split_check)\.wasm$/.test(file)), join(site, "page.css")]);
-const packs = { ...program, ...pack(stills ? list(stills) : []) };
-const PACKS = Object.keys(packs);
-// So no cache mixes the script of one release with the program of another.
-const FOLDER = `packs-${sha256(JSON.stringify(packs), "hex").slice(0, 16)}`;
-
 /** The modules that scripts import as `build:…`. */
-const generated = {
-  "build:packs": constants({ PACKS, FOLDER }),
-  "build:imports": `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`,
-};
+const generated = {};
 
 async function bundle(entry, options) {
   const setup = ({ onResolve, onLoad }) => {
@@ -67,12 +54,29 @@ async function bundle(entry, options) {
   return outputFiles[0].text;
 }
 
+/** A script that gets its files from another `fetch`. The program makes addresses for them, of which only the names count. */
+const withFetch = (entry, fetch) => bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
+
+const named = (file) => [basename(file), readFileSync(file)];
+const program = pack([
+  // No figure opens the check.
+  ...list(site).filter((file) => /(?<!split_check)\.wasm$/.test(file)).map(named),
+  named(join(site, "page.css")),
+  ["worker.js", Buffer.from(await withFetch("assets/worker.js", "assets/package/fetch-in-worker.js"))],
+]);
+const packs = { ...program, ...pack(stills ? list(stills).map(named) : []) };
+const PACKS = Object.keys(packs);
+// So no cache mixes the script of one release with the program of another.
+const FOLDER = `packs-${sha256(JSON.stringify(packs), "hex").slice(0, 16)}`;
+
+generated["build:packs"] = constants({ PACKS, FOLDER });
+generated["build:imports"] = `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`;
+
 /** A page with its styles and its script in it. With `saved` packs, it may load nothing at all. */
 async function inline(html, entry, saved) {
-  // The program makes addresses for its files, of which `fetch.js` needs only the names.
-  const script = await bundle(entry, { inject: [source("assets/package/fetch.js")], define: { "import.meta.url": '"pack:/"' } });
+  const script = await withFetch(entry, "assets/package/fetch.js");
   const scripts = `${saved ? "" : "'self' "}'wasm-unsafe-eval' 'sha256-${sha256(script, "base64")}'`;
-  const policy = `default-src 'none'; script-src ${scripts}; style-src 'unsafe-inline'; img-src data:; form-action 'none'`;
+  const policy = `default-src 'none'; script-src ${scripts}; worker-src blob:; style-src 'unsafe-inline'; img-src data:; form-action 'none'`;
   const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true }).code;
   const data = saved ? `<script type="application/json" id="packs">${JSON.stringify(saved)}</script>` : "";
   return html

@@ -1,5 +1,5 @@
 // Starts the exercises where they are one file.
-import init, { mount } from "../lock-simulator.js";
+import { load } from "./program.js";
 import { showFailure, start } from "../replay.js";
 
-init().then(() => start(mount)).catch((error) => showFailure(error, ""));
+load().then(start).catch((error) => showFailure(error, ""));

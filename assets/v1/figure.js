@@ -1,6 +1,6 @@
 // A figure: in an iframe, in an element's frame, or as a saved file. It takes commands from the page
 // around it, and tells that page how high it is and what happens in it.
-import init, { mount } from "../lock-simulator.js";
+import { load as loadProgram } from "../package/program.js";
 import { showFailure, showWaiting, start, touched } from "../replay.js";
 import { still } from "./still.js";
 
@@ -54,7 +54,7 @@ let isRunning = false;
 async function load() {
   try {
     // The panels below a figure have the styles of the page.
-    const [styles] = await Promise.all([fetch("../page.css"), init()]);
+    const [styles, mount] = await Promise.all([fetch("../page.css"), loadProgram()]);
     document.head.append(Object.assign(document.createElement("style"), { textContent: await styles.text() }));
     await start(mount);
     isRunning = true;

@@ -9,11 +9,12 @@ use super::run::work_overlaps;
 use crate::link::faults::print_fault;
 use crate::link::{Key, Params, Query, ranges, schema};
 use crate::sim::{
-    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start, Trace,
+    Budget, ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start,
+    Trace,
 };
 
 /// About how many events the search for one smallest set of causes may simulate.
-const BUDGET: usize = 300_000;
+const MOST_EVENTS: usize = 300_000;
 
 /// The diagnosis of a run.
 #[derive(Clone, PartialEq, Debug)]
@@ -93,13 +94,18 @@ impl Cause {
 
 /// Diagnoses the run of some settled parameters, whose trace is given.
 pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
+    diagnose_within(params, trace, &Budget::unlimited())
+}
+
+/// The same. It means nothing if the budget is spent afterwards.
+pub(super) fn diagnose_within(params: &Params, trace: &Trace, budget: &Budget) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Property| {
         does_harm(*harm, &trace.outcome)
             && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
             && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
-    let reruns = Reruns { params, known: RefCell::default() };
+    let reruns = Reruns { params, budget, known: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Property::ALL.iter().copied().filter(is_reported) {
         let causes = causes(trace, harm, &findings, &reruns);
@@ -117,6 +123,7 @@ pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
 /// made once.
 struct Reruns<'a> {
     params: &'a Params,
+    budget: &'a Budget,
     known: RefCell<Vec<(Cause, Outcome)>>,
 }
 
@@ -126,7 +133,7 @@ impl Reruns<'_> {
         if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
-        let outcome = Outcome::of(without(self.params, causes).setup());
+        let outcome = Outcome::within(without(self.params, causes).setup(), self.budget);
         if let [cause] = causes {
             known.push((*cause, outcome.clone()));
         }
@@ -222,7 +229,7 @@ fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> 
             })
     };
     let suspects = suspects(reruns.params);
-    let mut runs_left = suspects.len() + BUDGET / trace.events.len().max(100);
+    let mut runs_left = suspects.len() + MOST_EVENTS / trace.events.len().max(100);
     let smallest = (1..suspects.len())
         .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
     smallest.unwrap_or_else(|| minimized(suspects, cures))

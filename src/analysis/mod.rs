@@ -33,7 +33,7 @@ pub mod search;
 pub mod table;
 
 pub use diagnosis::diagnose;
-pub use explanation::explain;
+pub use explanation::{explain, explain_within};
 pub use losses::losses;
 pub use moment::moments;
 pub use next_step::next_step;

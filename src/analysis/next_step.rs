@@ -16,8 +16,6 @@ pub enum NextStep {
     Remedy(Benefit, Means, Params),
     /// The same run, with a pause that grows until data is lost.
     Grow,
-    /// The same run, with all that A does not know.
-    Unveil,
 }
 
 /// How another run differs from the one before.

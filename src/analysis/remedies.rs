@@ -136,8 +136,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
         OutcomeClass::Interrupted => (Benefit::KeepLeading, Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
-    let advised =
-        (benefit != Benefit::CommitFirst && is_quick_to_advise(run)).then(|| settings_for(&params));
+    let advised = (benefit != Benefit::CommitFirst).then(|| settings_for(&params));
     let advised = advised.flatten().map(|it| (Means::Settings(Changed::between(&params, &it)), it));
     let tried = advised
         .into_iter()
@@ -200,18 +199,6 @@ fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
         && after.class() >= OutcomeClass::Interrupted
         && !after.is_unsafe()
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
-}
-
-/// The button is there with the picture, so it cannot wait for runs with very many steps. The check can.
-fn is_quick_to_advise(run: &Run) -> bool {
-    const MOST_RENEWALS: u64 = 1_000;
-    const LONGEST_FAULT: Duration = Duration::from_secs(300);
-    let setup = run.setup();
-    let is_renewed_often = run.params.has_renewals()
-        && setup.longest_work() > setup.renewal_interval() * MOST_RENEWALS;
-    run.trace.outcome.ending != Ending::CutShort
-        && !is_renewed_often
-        && setup.faults.iter().all(|it| it.length() <= LONGEST_FAULT)
 }
 
 /// Whether the lock fails by the way it is used, and not by its lease.

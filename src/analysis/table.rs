@@ -2,7 +2,7 @@
 
 use crate::link::presets::with_lengths_of;
 use crate::link::{Params, Query, Scenario};
-use crate::sim::{Policy, ServiceKind, WorkloadKind};
+use crate::sim::{Budget, Judge, OutcomeClass, Policy, ServiceKind, WorkloadKind, World};
 
 /// The services and scenarios of all cells for one update, row by row.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
@@ -50,4 +50,60 @@ pub fn column(params: &Params, service: ServiceKind) -> Params {
         false => *params,
     };
     Params { service, lease, pause, ..*params }
+}
+
+/// Finds how each of some runs ends, bit by bit. A table of long runs takes many seconds.
+pub struct Classes {
+    /// The runs that have not begun, the next one last.
+    waiting: Vec<Params>,
+    running: Option<(World, Judge)>,
+    found: Vec<OutcomeClass>,
+}
+
+impl Classes {
+    /// None of these settled runs has begun.
+    pub fn new(mut runs: Vec<Params>) -> Classes {
+        runs.reverse();
+        Classes { waiting: runs, running: None, found: Vec::new() }
+    }
+
+    /// Goes on for so many steps. Whether there is more to do.
+    pub fn advance(&mut self, steps: u64) -> bool {
+        let budget = Budget::of(steps);
+        let begin = |params: Params| (World::new(params.setup()), Judge::default());
+        while let Some((mut world, mut judge)) =
+            self.running.take().or_else(|| self.waiting.pop().map(begin))
+        {
+            while budget.step(&mut world, &mut judge) {}
+            if budget.is_spent() {
+                self.running = Some((world, judge));
+                return true;
+            }
+            self.found.push(judge.conclude(world.end()).class());
+        }
+        false
+    }
+
+    /// The classes of the runs that are over, in their order.
+    pub fn found(&self) -> &[OutcomeClass] {
+        &self.found
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sim::Outcome;
+
+    #[test]
+    fn runs_in_slices_end_as_they_do_in_one_go() {
+        let run = |(service, scenario)| {
+            settings(&Query::default(), service, scenario, Policy::Any).params
+        };
+        let runs: Vec<Params> = cells().map(run).collect();
+        let mut classes = Classes::new(runs.clone());
+        while classes.advance(7) {}
+        let whole: Vec<_> = runs.into_iter().map(|it| Outcome::of(it.setup()).class()).collect();
+        assert_eq!(classes.found(), whole);
+    }
 }

@@ -1,4 +1,5 @@
-//! Chunks of the program that are fetched when somebody first needs them.
+//! Chunks of the program that are fetched when somebody first needs them. What is left, the core, is
+//! enough for the picture and the verdict of a link.
 //!
 //! A build with the feature `split` splits them off (see `xtask/src/split.rs`). Any other has them in
 //! the program from the start.
@@ -11,16 +12,19 @@ use leptos::task::spawn_local;
 use wasm_bindgen::JsCast as _;
 use web_sys::HtmlElement;
 
-use super::check;
+use super::check::CheckPage;
+use super::check::requests::{AnswerTo, PlotOf};
 use super::course::Course;
-use super::shared::animation::Animation;
+
 use super::shared::browser;
 use super::shared::compare::Compare;
 use super::shared::faults::Faults;
 use super::shared::log::Log;
 use super::shared::options::Options;
 use super::shared::page::Page;
+use super::shared::requests::{FollowUpTo, VerdictOn};
 use super::shared::share::Share;
+use super::shared::worker::{Request, json};
 
 use super::simulator::service_table::ServiceTable;
 
@@ -30,17 +34,17 @@ type LoadError = wasm_split_helpers::SplitLoaderError;
 type LoadError = std::convert::Infallible;
 
 /// Makes an async function whose code is in a file of its own. Its error says that the file could not be
-/// fetched; the next call tries again. What two files share gets a third, so there are few.
+/// fetched; the next call tries again.
 macro_rules! split {
-    ($name:ident($($argument:ident: $type:ty),+) -> $output:ty, from $file:ident: $body:expr) => {
+    ($name:ident($($argument:ident: $type:ty),*) -> $output:ty, from $file:ident: $body:expr) => {
         #[cfg(feature = "split")]
         #[wasm_split_helpers::wasm_split($file, fallible)]
-        fn $name($($argument: $type),+) -> Result<$output, LoadError> {
+        fn $name($($argument: $type),*) -> Result<$output, LoadError> {
             Ok($body)
         }
 
         #[cfg(not(feature = "split"))]
-        async fn $name($($argument: $type),+) -> Result<$output, LoadError> {
+        async fn $name($($argument: $type),*) -> Result<$output, LoadError> {
             Ok($body)
         }
     };
@@ -59,28 +63,39 @@ chunk!(compare from run: |page| view! { <Compare page /> });
 chunk!(faults from faults: |page| view! { <Faults page /> });
 chunk!(course from faults: |page| view! { <Course page /> });
 chunk!(share from share: |page| view! { <Share page /> });
-chunk!(animation from animation: |page| view! { <Animation page /> });
-chunk!(service_table from table: |page| view! { <ServiceTable page /> });
-split!(check_page(place: HtmlElement) -> (), from check: show(place, check::CheckPage));
-split!(check_reply(request: String) -> String, from check: check::reply(&request));
+chunk!(service_table from run: |page| view! { <ServiceTable page /> });
+split!(run_page() -> Mount, from page: super::mount_run);
+split!(check_page() -> Mount, from check: |place| show(place, CheckPage));
+split!(answer(link: &str) -> String, from check: json::<AnswerTo>(link));
+split!(plot(link: &str) -> String, from check: json::<PlotOf>(link));
+split!(verdict(link: &str) -> String, from advice: json::<VerdictOn>(link));
+split!(follow_up(link: &str) -> String, from advice: json::<FollowUpTo>(link));
 
-/// Fetches the page of the check into its place.
-pub fn load_check(place: HtmlElement) {
-    // Leptos has no executor until it has mounted something.
-    wasm_bindgen_futures::spawn_local(async move {
-        if check_page(place).await.is_err() {
-            browser::show_failure();
-        }
-    });
-}
+/// Puts the components of a page in the place of its static HTML.
+pub type Mount = fn(HtmlElement);
 
-/// What a worker answers to a request of that page.
+/// Fetches the components of this page.
 ///
 /// # Errors
 ///
 /// If the chunk cannot be fetched.
-pub async fn work(request: String) -> Result<String, LoadError> {
-    check_reply(request).await
+pub async fn components() -> Result<Mount, LoadError> {
+    if browser::find(".check").is_some() { check_page().await } else { run_page().await }
+}
+
+/// What a worker replies to a message. To one that is no request, that is an empty text.
+///
+/// # Errors
+///
+/// If the chunk cannot be fetched.
+pub async fn work(message: &str) -> Result<String, LoadError> {
+    match message.split_once('?') {
+        Some((AnswerTo::NAME, link)) => answer(link).await,
+        Some((PlotOf::NAME, link)) => plot(link).await,
+        Some((VerdictOn::NAME, link)) => verdict(link).await,
+        Some((FollowUpTo::NAME, link)) => follow_up(link).await,
+        Some(_) | None => Ok(String::new()),
+    }
 }
 
 fn make<V>(view: impl FnOnce(Page) -> V, page: Page) -> V {
@@ -94,15 +109,12 @@ pub enum Chunk {
     Log,
     /// The settings that are rarely changed.
     Options,
-
     /// Another run below this one.
     Compare,
     /// What goes wrong.
     Faults,
     /// What can be taken along.
     Share,
-    /// The encoder for the story as a GIF.
-    Animation,
 
     /// Every lock in every scenario.
     ServiceTable,
@@ -122,7 +134,6 @@ impl Chunk {
             Chunk::Faults => Box::pin(async move { faults(place, page).await.is_ok() }),
             Chunk::Course => Box::pin(async move { course(place, page).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(place, page).await.is_ok() }),
-            Chunk::Animation => Box::pin(async move { animation(place, page).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(place, page).await.is_ok() })
             }
@@ -178,9 +189,6 @@ pub fn Lazy(
     chunk: Chunk,
     /// Whether it is wanted now.
     is_wanted: Memo<bool>,
-    /// What stands there until then, as HTML.
-    #[prop(optional)]
-    html: String,
 ) -> impl IntoView {
     let place = NodeRef::<Div>::new();
     let is_fetched = StoredValue::new(false);
@@ -194,5 +202,5 @@ pub fn Lazy(
             fetch();
         }
     });
-    view! { <div node_ref=place inner_html=html on:click=move |_| fetch()></div> }
+    view! { <div node_ref=place on:click=move |_| fetch()></div> }
 }

@@ -7,6 +7,7 @@ mod check;
 mod course;
 mod figure;
 mod lazy;
+mod preview;
 mod shared;
 mod simulator;
 
@@ -22,14 +23,18 @@ use shared::page::Page;
 use shared::sentence::{Premise, Sentence};
 use shared::stage::Stage;
 
-use shared::{browser, shortcuts};
+use shared::{browser, shortcuts, worker};
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+use web_sys::js_sys::Function;
 
 #[cfg(feature = "ssr")]
 use simulator::service_table;
 use simulator::{Simulator, lesson};
 
-pub(crate) use figure::Figure;
-pub use lazy::work;
+pub(crate) use figure::{Figure, Prepared};
+pub use lazy::{Mount, components, work};
+pub use preview::preview;
 
 /// The exercises, which are a chunk of their own.
 #[component]
@@ -122,32 +127,27 @@ pub(crate) fn table() -> String {
     view! { <service_table::ServiceTable page /> }.to_html()
 }
 
-/// Puts the simulator in the place of the picture of it, as a figure where the page is one.
-pub fn mount() {
-    use wasm_bindgen::JsCast as _;
-
-    let find = |selector| document().query_selector(selector).ok().flatten();
-    let Some(place) = find("#simulator") else {
-        return;
-    };
-    if find(".check").is_some() {
-        return lazy::load_check(place.unchecked_into());
+/// Puts the components in the place of the static HTML. `start_worker` returns a new web worker that
+/// answers with [`work`].
+pub fn mount(components: Mount, start_worker: Function) {
+    worker::start_with(start_worker);
+    if let Some(place) = browser::find("#simulator") {
+        components(place.unchecked_into());
     }
+}
+
+/// Mounts the page that shows a run: the exercises, a figure or the simulator.
+fn mount_run(place: HtmlElement) {
     let query = place.get_attribute("data-figure").unwrap_or_else(browser::query_string);
-    if find(".course").is_some() || Query::parse(&query).0.view.exercise > 0 {
-        let within = if find(".embed").is_some() { Place::Embedded } else { Place::Page };
-        place.set_text_content(None);
-        return mount_to(
-            place.unchecked_into(),
-            move || view! { <Exercises query place=within /> },
-        )
-        .forget();
-    }
-    if find(".embed").is_some() {
-        place.set_text_content(None);
-        return mount_to(place.unchecked_into(), move || view! { <Figure query /> }).forget();
-    }
-
+    let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
+    let within = if browser::find(".embed").is_some() { Place::Embedded } else { Place::Page };
+    let prepared = Prepared::of_page();
     place.set_text_content(None);
-    mount_to(place.unchecked_into(), move || view! { <Simulator query /> }).forget();
+    if is_course {
+        mount_to(place, move || view! { <Exercises query place=within /> }).forget();
+    } else if within == Place::Embedded {
+        mount_to(place, move || view! { <Figure query prepared /> }).forget();
+    } else {
+        mount_to(place, move || view! { <Simulator query /> }).forget();
+    }
 }

@@ -24,7 +24,7 @@ const STEP: Duration = Duration::from_millis(100);
 
 /// All cases of a library, without runs.
 pub fn cases(library: &Library) -> Vec<Case> {
-    let Some(program) = &library.program else { return Vec::new() };
+    let Some(program) = library.program() else { return Vec::new() };
     let usages = program.usages.iter().flat_map(|usage| of_usage(library, usage));
     let remedies = library.remedies.iter().flat_map(|remedy| of_remedy(library, remedy));
     usages.chain(remedies).chain(of_advice(library).into_iter().flatten()).collect()

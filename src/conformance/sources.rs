@@ -30,7 +30,7 @@ impl Sources {
         let (folder, language, filled) = match params.library() {
             None => (clients.join(params.service.word()), Language::Python, None),
             Some(library) => {
-                let program = library.program.as_ref().ok_or(io::ErrorKind::NotFound)?;
+                let program = library.program().ok_or(io::ErrorKind::NotFound)?;
                 let filled = (program.file.into(), library.fill(program, params));
                 (root.join("src/library").join(library.id.folder()), program.language, Some(filled))
             }

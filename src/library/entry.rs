@@ -38,8 +38,6 @@ pub struct Library {
     pub remedies: &'static [Remedy],
     /// What the check adds to its answer.
     pub notes: &'static [Note],
-    /// `None` if it was never run.
-    pub program: Option<Program>,
 }
 
 impl PartialEq for Library {

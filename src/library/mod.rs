@@ -33,6 +33,14 @@ macro_rules! libraries {
                 match self { $(LibraryId::$id => stringify!($folder),)+ }
             }
         }
+
+        impl Library {
+            /// `None` if it was never run. It is no field, so that a page that only runs the
+            /// library's client does not download its source.
+            pub fn program(&self) -> Option<&'static Program> {
+                match self.id { $(LibraryId::$id => $folder::PROGRAM.as_ref(),)+ }
+            }
+        }
     };
 }
 

@@ -6,8 +6,10 @@
 mod axis;
 pub mod check;
 mod collision;
+mod draft;
 pub mod embed;
 pub mod export;
+mod follow_up;
 mod metrics;
 mod paint;
 pub mod palette;
@@ -21,12 +23,14 @@ mod svg;
 mod timeline;
 
 pub use axis::TimeAxis;
+pub use draft::Draft;
+pub use follow_up::{Action, FollowUp};
 pub use metrics::width;
 pub use paint::{UNIT, file, paint};
 pub use palette::{Ink, Rgb, Theme};
 pub use poster::{frames, plain, poster};
 pub use question::Question;
-pub use scene::{Held, Place, Scene, Shown};
+pub use scene::{Held, Place, Runs, Scene, Shown, quick_verdict};
 pub use shape::{Look, Pen, Point, Shape, Text};
 pub use slider::{nearest, slide};
 pub use story::{Beat, BeatKind, Message, Playhead, Story};

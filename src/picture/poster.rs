@@ -40,16 +40,9 @@ pub fn frames(scene: &Scene) -> Vec<(Picture, u16)> {
     };
     let ink = if scene.verdict.is_bad { Ink::Bad } else { Ink::Ink };
     let mut frames = vec![(captioned(&end, &scene.verdict.title, ink), VERDICT)];
-    for after in (0..scene.story.length as u32).step_by(FRAME.into()) {
-        let moment = scene.story.moment(after.into(), &axis);
-        let run = scene.picture(Shown {
-            width: WIDTH,
-            axis: &axis,
-            moment: Some(&moment),
-            has_handles: false,
-            held: None,
-            difference: None,
-        });
+    for after in (0..scene.story().length as u32).step_by(FRAME.into()) {
+        let moment = scene.story().moment(after.into(), &axis);
+        let run = scene.picture(Shown { moment: Some(&moment), ..Shown::at_rest(WIDTH, &axis) });
         let column = captioned(&run, &moment.caption, Ink::Ink);
         match frames.last_mut() {
             Some((last, time)) if last.shapes == column.shapes => *time += FRAME,
@@ -74,7 +67,7 @@ pub fn poster(scene: &Scene, link: &str) -> Picture {
         words.write(&says, 20, true, if is_bad { Ink::Bad } else { Ink::Ink });
     }
     words.y += 8.0;
-    for beat in scene.story.beats.iter().skip(1) {
+    for beat in scene.story().beats.iter().skip(1) {
         let at = seconds(beat.at.since(Time::ZERO));
         words.write(&format!("{at}: {}", beat.caption), 15, false, Ink::Ink);
     }
@@ -142,7 +135,7 @@ mod tests {
 
     #[test]
     fn a_poster_is_as_large_as_what_is_on_it_however_long_the_link_is() {
-        let scene = Scene::new(Params::default(), None);
+        let scene = Scene::new(Params::default());
         let poster = poster(&scene, &"https://your.host/locks/?faults=".repeat(20));
         let texts: Vec<&Text> = poster
             .shapes

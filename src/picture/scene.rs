@@ -1,34 +1,88 @@
 //! A run with everything that the page shows about it.
 
+use std::sync::OnceLock;
+
 use super::axis;
 use super::axis::TimeAxis;
+use super::draft::Draft;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{Form, Handle, Picture, View, draw, handles, has_same_clients};
-use crate::analysis::next_step::NextStep;
 use crate::analysis::run::Interval;
-use crate::analysis::{Run, explain, losses, next_step};
-use crate::link::schema::PAUSE;
+use crate::analysis::{Run, explain, explain_within};
 use crate::link::{Params, Query, Quiz};
-use crate::sim::{Duration, Time};
-use crate::text::{Verdict, shortest_loss, veiled_verdict, verdict};
+use crate::sim::{Budget, Duration, Time};
+use crate::text::{Verdict, veiled_verdict, verdict};
+
+/// How many steps the runs of a quick scene have at most.
+const QUICK_RUNS: u64 = 30_000;
+
+/// The same for all the runs behind a quick verdict, which keep no events.
+const QUICK_VERDICT: u64 = 100_000;
 
 /// A run, its story and its end.
 pub struct Scene {
     /// The run.
     pub run: Run,
-    /// How it is told.
-    pub story: Story,
+    /// How it is told, once somebody has asked.
+    story: OnceLock<Story>,
     /// What became of the data.
     pub verdict: Verdict,
-    /// What one can do next.
-    pub next: NextStep,
-    /// With which lengths of its fault the run loses data.
-    pub losses: Vec<Interval>,
+
     /// The run that it is compared with.
     pub other: Option<Run>,
     /// Where it is shown.
     pub place: Place,
+}
+
+/// All of a link that its scene depends on.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Runs {
+    /// The run, settled.
+    pub own: Params,
+    /// The run that it is compared with, settled.
+    pub other: Option<Params>,
+    /// Whether only what A knows is shown.
+    pub is_veiled: bool,
+}
+
+impl Runs {
+    /// Those of a link.
+    pub fn of(query: &Query) -> Runs {
+        let is_veiled = query.view.is_veiled();
+        // The other run could give away the answer to a question, or what is behind the veil.
+        let other = query.other().filter(|_| query.view.quiz.is_none() && !is_veiled);
+        Runs { own: query.params.settled(), other: other.map(|it| it.params.settled()), is_veiled }
+    }
+
+    /// What is shown of the run. Behind the veil, nothing is made from the rest.
+    pub(super) fn shown(&self, run: Run) -> Run {
+        if self.is_veiled { run.veiled() } else { run }
+    }
+
+    /// The link that has all that the verdict depends on.
+    pub fn link(&self) -> String {
+        let mut query = Query::from(self.own);
+        query.view.veil = self.is_veiled;
+        query.print()
+    }
+
+    /// The verdict on the run. With a long run, that can take seconds.
+    pub fn verdict(&self) -> Verdict {
+        full_verdict(&self.shown(Run::of(self.own)))
+    }
+}
+
+fn full_verdict(run: &Run) -> Verdict {
+    if run.is_veiled { veiled_verdict(run) } else { verdict(run, &explain(run)) }
+}
+
+/// The verdict on a run, unless a reader would notice the wait for it.
+pub fn quick_verdict(run: &Run) -> Option<Verdict> {
+    match run.is_veiled {
+        true => Some(veiled_verdict(run)),
+        false => Some(verdict(run, &explain_within(run, &Budget::of(QUICK_VERDICT))?)),
+    }
 }
 
 /// Where a run is shown, which decides how much room its picture has.
@@ -56,8 +110,25 @@ pub struct Shown<'a> {
     pub has_handles: bool,
     /// The one that is being pulled.
     pub held: Option<&'a Held>,
+    /// With which lengths of its fault the run loses data. They are marked while an end is pulled.
+    pub losses: &'a [Interval],
     /// The first moment at which the run and the one below it differ.
     pub difference: Option<Time>,
+}
+
+impl<'a> Shown<'a> {
+    /// The whole run, in which nothing can be pulled.
+    pub fn at_rest(width: f64, axis: &'a TimeAxis) -> Shown<'a> {
+        Shown {
+            width,
+            axis,
+            moment: None,
+            has_handles: false,
+            held: None,
+            losses: &[],
+            difference: None,
+        }
+    }
 }
 
 /// An end that a reader is pulling.
@@ -72,56 +143,32 @@ pub struct Held {
 }
 
 impl Scene {
-    /// Works out a run. What it has in common with the scene before is taken over.
-    pub fn new(params: Params, before: Option<&Scene>) -> Scene {
-        let run = Run::of(params);
-        let losses = match before {
-            _ if !can_find_losses(&run) => Vec::new(),
-            Some(before) if before.differs_in_length_only(&run) => before.losses.clone(),
-            _ => losses(&run.params),
-        };
-        let can_grow = !losses.is_empty() && handles(&run).iter().any(Handle::is_fault);
-        let next = match next_step(&run) {
-            NextStep::Grow if !can_grow => NextStep::first_run(),
-            next => next,
-        };
-        Scene {
-            story: Story::new(&run),
-            verdict: verdict(&run, &explain(&run)),
-            next,
-            losses,
-            run,
-            other: None,
-            place: Place::Page,
-        }
+    /// A run alone, on the page.
+    pub fn new(params: Params) -> Scene {
+        Scene::of(&params.into(), Place::Page)
     }
 
-    /// A run with only what A knows of it. Nothing in it is made from the rest.
-    pub fn veiled(params: Params) -> Scene {
-        let run = Run::of(params).veiled();
-        Scene {
-            story: Story::new(&run),
-            verdict: veiled_verdict(&run),
-            next: NextStep::Unveil,
-            losses: Vec::new(),
-            run,
-            other: None,
-            place: Place::Page,
-        }
-    }
-
-    /// The scene of a link, with the run that it is compared with.
+    /// The scene of a link, however long that takes.
     pub fn of(query: &Query, place: Place) -> Scene {
-        if query.view.is_veiled() {
-            return Scene { place, ..Scene::veiled(query.params) };
-        }
-        let other = query.other().map(|other| Run::of(other.params.settled()));
-        Scene { other, place, ..Scene::new(query.params.settled(), None) }
+        let runs = Runs::of(query);
+        let run = runs.shown(Run::of(runs.own));
+        let verdict = full_verdict(&run);
+        Scene::told(run, verdict, runs.other.map(Run::of), place)
     }
 
-    fn differs_in_length_only(&self, run: &Run) -> bool {
-        let others = |run: &Run| Params { pause: Duration::ZERO, ..run.params };
-        can_find_losses(&self.run) && others(&self.run) == others(run)
+    /// The same, unless a reader would notice the wait. Then it takes a [`Draft`].
+    pub fn quick(runs: Runs, place: Place) -> Option<Scene> {
+        let mut draft = Draft::new(runs);
+        if draft.advance(QUICK_RUNS) { None } else { draft.finish(place, quick_verdict) }
+    }
+
+    pub(super) fn told(run: Run, verdict: Verdict, other: Option<Run>, place: Place) -> Scene {
+        Scene { story: OnceLock::new(), run, verdict, other, place }
+    }
+
+    /// How the run is told. Picture and verdict do not wait for that, nor for its code.
+    pub fn story(&self) -> &Story {
+        self.story.get_or_init(|| Story::new(&self.run))
     }
 
     /// The form of the picture. Each of two pictures is lower than a single one.
@@ -157,7 +204,7 @@ impl Scene {
 
     /// The picture on a page, at a moment of the story or at rest.
     pub fn picture(&self, shown: Shown) -> Picture {
-        let losses = self.losses_at(shown.held);
+        let losses = self.losses_at(shown.losses, shown.held);
         let view = View {
             other: self.other.as_ref(),
             difference: shown.difference.filter(|_| self.other.is_some()),
@@ -195,59 +242,20 @@ impl Scene {
     }
 
     /// The moments of the run at which data is lost if the fault ends there.
-    fn losses_at(&self, held: Option<&Held>) -> Vec<Interval> {
+    fn losses_at(&self, losses: &[Interval], held: Option<&Held>) -> Vec<Interval> {
         let pulled = held.map(|held| held.handle).filter(Handle::is_fault);
         let fault = pulled.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
         let Some(begin) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
             return Vec::new();
         };
         let shift = |loss: &Interval| Interval { from: loss.from + begin, to: loss.to + begin };
-        self.losses.iter().map(shift).collect()
-    }
-
-    /// The answer to the question how long A's fault may last: less than the shortest fault that
-    /// loses data.
-    pub fn limit(&self) -> Option<Verdict> {
-        let limit = self.losses.first()?.from.since(Time::ZERO);
-        Some(shortest_loss(limit, &self.verdict))
+        losses.iter().map(shift).collect()
     }
 
     /// The picture in words, for those who cannot see it.
     pub fn spoken(&self) -> String {
-        let captions = self.story.beats.iter().skip(1).map(|beat| beat.caption.as_str());
+        let captions = self.story().beats.iter().skip(1).map(|beat| beat.caption.as_str());
         let captions: Vec<&str> = captions.collect();
         format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
-    }
-}
-
-/// Finding the losses takes about a hundred runs of up to three leases, so these have to be short.
-fn can_find_losses(run: &Run) -> bool {
-    !run.trace.is_long()
-        && !run.repeats()
-        && (PAUSE.matters)(&run.params)
-        && run.setup().granted_lease() <= Duration::from_secs(300)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn scene(pause: u64, before: Option<&Scene>) -> Scene {
-        let params = Params { pause: Duration::from_secs(pause), ..Params::default() };
-        Scene::new(params.checked().unwrap_or_default(), before)
-    }
-
-    #[test]
-    fn another_length_of_the_fault_loses_data_from_the_same_length_on() {
-        let long = scene(8, None);
-        let short = scene(3, Some(&long));
-        assert_eq!(short.losses, scene(3, None).losses);
-        assert!(long.verdict.is_bad && !short.verdict.is_bad);
-    }
-
-    #[test]
-    fn the_answer_to_how_long_a_may_freeze_is_a_length() {
-        let limit = scene(3, None).limit().map(|limit| limit.title.replace('\u{a0}', " "));
-        assert_eq!(limit.as_deref(), Some("Less than 5 s."));
     }
 }

@@ -5,6 +5,7 @@
 //! same events. The facts about a run are a function of its events in turn.
 
 mod boundary;
+mod budget;
 pub(crate) mod choice;
 mod client;
 mod clock;
@@ -32,6 +33,7 @@ mod workload;
 mod world;
 
 pub use boundary::{Boundaries, Boundary};
+pub use budget::Budget;
 pub use clock::Ppm;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};
 pub use fault::table::{FaultRules, Frequency, TargetKind, Trial};
@@ -55,7 +57,7 @@ pub use service::{
 pub use setup::{ClientSetup, Clients, Renewing, Setup, Vigilance};
 pub use storage::{Check, Policy};
 pub use time::{Duration, Time};
-pub use trace::{Span, SpanKind, Trace};
+pub use trace::{Recording, Span, SpanKind, Trace};
 pub use what_if::WhatIf;
 pub use workload::{Release, Unlock, Workload, WorkloadKind};
 pub use world::{Activity, InjectionPoint, Onset, World};

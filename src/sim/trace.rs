@@ -1,5 +1,6 @@
 //! A whole run: its events and its outcome.
 
+use super::budget::Budget;
 use super::event::{Event, EventKind, Observer as _, Skip};
 use super::judge::Judge;
 use super::node::{ClientId, Node, ServerId};
@@ -53,15 +54,42 @@ pub enum SpanKind {
     Key(ServerId),
 }
 
+/// A run that is under way, with its events so far.
+pub struct Recording {
+    world: World,
+    events: Vec<Event>,
+}
+
+impl Recording {
+    /// A run in which nothing has happened yet.
+    pub fn new(setup: Setup) -> Recording {
+        Recording { world: World::new(setup), events: Vec::new() }
+    }
+
+    /// Goes on until the run is over, or the budget is spent.
+    pub fn advance(&mut self, budget: &Budget) {
+        while budget.step(&mut self.world, &mut self.events) {}
+    }
+
+    /// The run up to here.
+    pub fn finish(self) -> Trace {
+        let Recording { world, events } = self;
+        let outcome = Outcome::of_events(&events, world.end());
+        Trace { setup: *world.setup(), events, end: world.now(), outcome }
+    }
+}
+
 impl Trace {
     /// Runs a setup.
     pub fn of(setup: Setup) -> Trace {
-        let mut world = World::new(setup);
-        let mut events = Vec::new();
-        while world.step(&mut events) {}
-        let end = world.now();
-        let outcome = Outcome::of_events(&events, world.end());
-        Trace { setup, events, end, outcome }
+        Trace::within(setup, &Budget::unlimited())
+    }
+
+    /// Runs a setup as far as a budget allows.
+    pub fn within(setup: Setup, budget: &Budget) -> Trace {
+        let mut recording = Recording::new(setup);
+        recording.advance(budget);
+        recording.finish()
     }
 
     /// Whether the run has so many events that many runs like it would take too long. Clients that
@@ -164,9 +192,14 @@ impl Spans {
 impl Outcome {
     /// Runs a setup and judges it, without keeping its events.
     pub fn of(setup: Setup) -> Outcome {
+        Outcome::within(setup, &Budget::unlimited())
+    }
+
+    /// The same, as far as a budget allows.
+    pub fn within(setup: Setup, budget: &Budget) -> Outcome {
         let mut world = World::new(setup);
         let mut judge = Judge::default();
-        while world.step(&mut judge) {}
+        while budget.step(&mut world, &mut judge) {}
         judge.conclude(world.end())
     }
 

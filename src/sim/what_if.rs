@@ -1,5 +1,6 @@
 //! Runs that differ from a setup in one rule. They show what that rule has cost, or prevented.
 
+use super::budget::Budget;
 use super::judge::Judge;
 use super::outcome::{Ending, Outcome, RunEnd};
 use super::protocol::{LockOptions, Protocol};
@@ -86,9 +87,9 @@ impl WhatIf {
 impl World {
     /// Runs on until a time, or to the end if that comes sooner, and judges the run so far. Nothing
     /// must have happened in it yet.
-    pub fn outcome_at(mut self, until: Time) -> Outcome {
+    pub fn outcome_at(mut self, until: Time, budget: &Budget) -> Outcome {
         let mut judge = Judge::default();
-        while self.next_at().is_some_and(|at| at <= until) && self.step(&mut judge) {}
+        while self.next_at().is_some_and(|at| at <= until) && budget.step(&mut self, &mut judge) {}
         let end = self.end();
         // Whatever is so now stays so until the next event.
         let at = if self.next_at().is_some() { until } else { end.at };
@@ -97,7 +98,7 @@ impl World {
 
     /// For how long nobody works between two times, though a live client wants to. Nothing must have
     /// happened in the world yet.
-    pub fn idle_between(mut self, from: Time, to: Time) -> Duration {
+    pub fn idle_between(mut self, from: Time, to: Time, budget: &Budget) -> Duration {
         let (mut judge, mut idle) = (Judge::default(), Duration::ZERO);
         loop {
             // A run that is over would only repeat itself, unless nobody ever works again.
@@ -109,7 +110,7 @@ impl World {
             if judge.idle_since().is_some() {
                 idle += next.since(self.now().max(from));
             }
-            if next == to || !self.step(&mut judge) {
+            if next == to || !budget.step(&mut self, &mut judge) {
                 return idle;
             }
         }

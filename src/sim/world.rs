@@ -160,7 +160,7 @@ impl World {
         true
     }
 
-    fn setup(&self) -> &Setup {
+    pub(super) fn setup(&self) -> &Setup {
         &self.constants.setup
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 
 use crate::analysis::table::cells;
-use crate::app::Figure;
+use crate::app::{Figure, Prepared};
 use crate::link::{Params, Query, Quiz, Subject};
 use crate::picture::{Place, Scene, svg};
 use crate::sim::Policy;
@@ -32,7 +32,10 @@ pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, mut preset)| {
         [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
             preset.view.quiz = question.map(|subject| Quiz { subject, at: None });
-            let html = Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html());
+            let html = Owner::new().with(|| {
+                view! { <Figure query=preset.print() prepared=Some(Prepared::of(&preset)) /> }
+                    .to_html()
+            });
             let question = question.map_or("none", Subject::word);
             [
                 (format!("{name}.{question}.html"), html),
@@ -52,14 +55,21 @@ fn slide(preset: &Query) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::picture::Runs;
 
     #[test]
-    fn every_preset_is_a_valid_query_and_has_a_name_of_its_own() {
+    fn every_preset_is_a_valid_query_of_a_quick_run_and_has_a_name_of_its_own() {
         let presets = presets();
         for preset in presets.values() {
             let (parsed, notices) = Query::parse(&preset.print());
             assert!(notices.is_empty(), "{}", preset.print());
             assert_eq!(parsed, *preset);
+            // A static figure cannot wait for its scene.
+            assert!(
+                Scene::quick(Runs::of(preset), Place::Embedded).is_some(),
+                "{}",
+                preset.print()
+            );
         }
         assert_eq!(presets.len(), (9 + 5) * 9);
     }

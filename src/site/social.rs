@@ -19,7 +19,7 @@ pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
 
 /// The link preview as SVG: the site's name, the usual run, and how that ends.
 fn social() -> String {
-    let scene = Scene::new(Params::default(), None);
+    let scene = Scene::new(Params::default());
     let (width, height) = (f64::from(SIZE.0), f64::from(SIZE.1));
     let run = scene.still(width - 2.0 * MARGIN);
     let text = |words: &str, y: f64, size: i32, is_bold: bool, ink: Ink| {

@@ -1,5 +1,7 @@
 //! The words on the button below the verdict.
 
+use serde::{Deserialize, Serialize};
+
 use super::check::{action, length_name};
 use super::names::{list, policy_name, workload_name};
 use super::phrases::seconds;
@@ -10,12 +12,19 @@ use crate::link::{Key, Params, schema};
 use crate::sim::Policy;
 
 /// The words on the button for a next step.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Button {
     /// The result, or the question.
     pub says: String,
     /// By what means. It may be empty.
     pub how: String,
+}
+
+impl Button {
+    /// One with these words.
+    pub fn new(says: &str, how: &str) -> Button {
+        Button { says: says.into(), how: how.into() }
+    }
 }
 
 /// Words a next step.
@@ -25,21 +34,18 @@ pub fn button(step: &NextStep) -> Button {
         NextStep::Remedy(it, how, params) => {
             Button { says: benefit(*it), how: means(*how, params) }
         }
-        NextStep::Grow => Button { says: "How long may A freeze?".into(), how: String::new() },
-        NextStep::Unveil => {
-            Button { says: "Lift the veil".into(), how: "see what really happened".into() }
-        }
+        NextStep::Grow => Button::new("How long may A freeze?", ""),
     }
 }
 
 fn variation(variation: Variation, params: &Params) -> Button {
-    let button = |says: &str, how: &str| Button { says: says.into(), how: how.into() };
+    let button = Button::new;
     let after = format!("after {}", seconds(params.pause));
     match variation {
         Variation::FirstRun => button("Begin again", "with etcd, A freezes"),
         Variation::NextScenario => button(
             &format!("What if {}?", happens(params.scenario, params)),
-            &workload_name(params.workload).to_lowercase(),
+            &workload_name(params.workload).to_ascii_lowercase(),
         ),
 
         Variation::WakesInGap => button("What if A is only a little late?", &after),

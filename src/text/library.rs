@@ -33,7 +33,7 @@ pub fn printed(params: &Params) -> Option<Printed> {
     });
     let query = (*params).into();
     let duties = params.own_duties().map(|key| format!("Also: {}.", statement(key, &query)));
-    let origin = match library.program {
+    let origin = match library.program() {
         Some(_) => {
             "We did not run this combination of settings, so there is no code for it.".into()
         }

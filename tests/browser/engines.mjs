@@ -74,7 +74,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     const open = async (query = "") => {
       await page.get(address + query);
       await page.actions().move({ x: 5, y: 5 }).move({ x: 9, y: 9 }).perform();
-      await find(".stage canvas");
+      await find("#simulator:not(.waiting) .stage canvas");
     };
     /** Whether the canvas shows A's bar in its colour. */
     const isDrawn = () =>

@@ -60,7 +60,7 @@ try {
     return metrics.find(({ name }) => name === "ScriptDuration").value * 1_000;
   };
   await page.goto(`http://127.0.0.1:${server.address().port}/locks/${QUERY}`);
-  await page.waitForSelector("#simulator .stage canvas");
+  await page.waitForSelector("#simulator:not(.waiting) .stage canvas");
   for (const isPulled of [false, true]) {
     for (const rate of [1, 4]) {
       await devtools.send("Emulation.setCPUThrottlingRate", { rate });

@@ -7,8 +7,8 @@ export async function open(page: Page, query = "") {
   await expect(picture(page)).toBeVisible();
 }
 
-/** The picture of the run, once the program draws it. */
-export const picture = (page: Page) => page.locator("#simulator .stage canvas");
+/** The picture of the run, once the controls around it work. */
+export const picture = (page: Page) => page.locator("#simulator:not(.waiting) .stage canvas");
 
 /** The caption: how the run ends, or what happens at the moment that is shown. */
 export const says = (page: Page) => page.locator("#simulator .cap");

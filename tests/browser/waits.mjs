@@ -2,8 +2,10 @@
 //
 //   node tests/browser/waits.mjs OLD_DIST NEW_DIST [ROUNDS]
 //
-// "link" is from opening a shared link to its verdict. "tap" is from the first tap on Play, after
-// some seconds of reading, until the story plays. For a Chromium elsewhere, set CHROMIUM.
+// "link" is from opening a shared link to its picture and verdict, and "controls" until its controls
+// work. "tap" is from the first tap on Play, after some seconds of reading, until the story plays.
+// Then come the longest tasks for two heavy links, at full speed. For a Chromium elsewhere, set
+// CHROMIUM.
 
 import { once } from "node:events";
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -30,28 +32,49 @@ async function host(site) {
   return `http://127.0.0.1:${server.address().port}/`;
 }
 
-/** Runs in the page. `waited` resolves after the first frame that shows the text. */
-function stopwatch(text) {
+/** Runs in the page. `waited` resolves after the first frame in which an element has a text. */
+function stopwatch([selector, text]) {
   let start = 0;
   addEventListener("pointerdown", ({ timeStamp }) => (start = timeStamp), true);
   self.waited = new Promise((resolve) => {
-    const isShown = () => document.querySelector("#simulator .strip")?.textContent.includes(text);
+    const isShown = () => document.querySelector(selector)?.textContent.includes(text);
     const look = () => (isShown() ? setTimeout(() => resolve(performance.now() - start)) : requestAnimationFrame(look));
     look();
   });
 }
 
+/** Runs in the page. `waited` resolves to the longest task of the first seconds. */
+function longestTask(seconds) {
+  let longest = 0;
+  const note = (list) => (longest = Math.max(longest, ...list.getEntries().map((it) => it.duration)));
+  new PerformanceObserver(note).observe({ type: "longtask" });
+  self.waited = new Promise((resolve) => setTimeout(() => resolve(longest), seconds * 1_000));
+}
+
+async function openSlowly(page, address, shown) {
+  const devtools = await page.context().newCDPSession(page);
+  await devtools.send("Network.enable");
+  await devtools.send("Network.emulateNetworkConditions", NETWORK);
+  await devtools.send("Emulation.setCPUThrottlingRate", { rate: 4 });
+  await page.addInitScript(stopwatch, shown);
+  await page.goto(address, { waitUntil: "commit" });
+}
+
+const heavy = (link) => async (page, address) => {
+  await page.addInitScript(longestTask, 4);
+  await page.goto(`${address}?${link}`);
+};
+
 const WAITS = {
-  async link(page, address) {
-    await page.addInitScript(stopwatch, "Nothing is lost.");
-    await page.goto(`${address}?pause=3`, { waitUntil: "commit" });
-  },
+  link: (page, address) => openSlowly(page, `${address}?pause=3`, ["#simulator:has(canvas) .strip", "Nothing is lost."]),
+  controls: (page, address) => openSlowly(page, `${address}?pause=3`, ["#simulator:not(.waiting) .strip", "Nothing is lost."]),
   async tap(page, address) {
-    await page.addInitScript(stopwatch, "Skip to the end");
-    await page.goto(address, { waitUntil: "commit" });
+    await openSlowly(page, address, ["#simulator .strip", "Skip to the end"]);
     await page.waitForTimeout(READING);
     await page.tap("#simulator .play");
   },
+  "task, a day of jobs": heavy("library=laravel&scenario=crash"),
+  "task, two days of outage": heavy("workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&again=on"),
 };
 
 const [before, after, rounds = 7] = process.argv.slice(2);
@@ -62,10 +85,6 @@ for (const [name, act] of Object.entries(WAITS)) {
   const times = [[], []];
   for (let turn = 0; turn < 2 * rounds; turn++) {
     const page = await browser.newPage(PHONE);
-    const devtools = await page.context().newCDPSession(page);
-    await devtools.send("Network.enable");
-    await devtools.send("Network.emulateNetworkConditions", NETWORK);
-    await devtools.send("Emulation.setCPUThrottlingRate", { rate: 4 });
     await act(page, addresses[turn % 2]);
     times[turn % 2].push(Math.round(await page.evaluate(() => self.waited)));
     await page.close();

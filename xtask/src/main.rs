@@ -11,6 +11,7 @@ mod cache;
 mod check;
 mod command;
 mod conformance;
+mod optimize;
 mod packages;
 mod release;
 mod site;

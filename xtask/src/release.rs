@@ -58,14 +58,18 @@ pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
     })
 }
 
-/// Adds the hash of the figure's script to the policy of a page. An element's frame inherits it.
+/// Adds the figure's script and its worker to the policy of a page. An element's frame inherits it.
 fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
     let figure = sh.read_file("dist/v1/index.html")?;
     let hash = figure
         .split('\'')
         .find(|part| part.starts_with("sha256-"))
         .context("the figure has no hash")?;
-    let html = sh.read_file(page)?.replacen("; style-src", &format!(" '{hash}'; style-src"), 1);
+    let html = sh.read_file(page)?.replacen(
+        "; style-src",
+        &format!(" '{hash}'; worker-src blob:; style-src"),
+        1,
+    );
     Ok(sh.write_file(page, html)?)
 }
 

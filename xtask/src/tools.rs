@@ -163,6 +163,13 @@ fn rustup_add(sh: &Shell, kind: &str, name: &str) -> Result<()> {
     )
 }
 
+/// Where Cargo builds. Users can move it.
+pub fn target_folder(sh: &Shell) -> Result<PathBuf> {
+    let metadata = cmd!(sh, "cargo metadata --no-deps --format-version 1").quiet().read()?;
+    let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
+    Ok(metadata["target_directory"].as_str().context("Cargo names no target folder")?.into())
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::Value;

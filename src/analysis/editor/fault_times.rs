@@ -23,7 +23,7 @@ impl FaultTimes {
         let faults = params.setup().faults;
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
         let mut world = World::new(params.setup());
-        while world.step(&mut look) {}
+        while look.begins.contains(&None) && world.step(&mut look) {}
         let faults = faults.iter().copied().zip(look.begins).collect();
         FaultTimes { params, faults, offered: all_possible(&params), most: FaultList::MOST }
     }

@@ -4,7 +4,7 @@ use crate::analysis::diagnosis::{Cause, does_harm, without};
 use crate::analysis::run::{DelayedMessage, Run, Turn};
 use crate::link::{Key, schema};
 use crate::sim::{
-    ClientId, Ended, EventKind, Fault, Outcome, Property, RenewMode, Setup, Target, Trace,
+    Budget, ClientId, Ended, EventKind, Fault, Outcome, Property, RenewMode, Setup, Target, Trace,
 };
 
 /// Some causes, in the order in which they are told.
@@ -62,17 +62,17 @@ pub enum CarelessRenewal {
 }
 
 impl Blame {
-    pub(super) fn of(run: &Run, harm: Property, causes: &[Cause]) -> Blame {
+    pub(super) fn of(run: &Run, harm: Property, causes: &[Cause], budget: &Budget) -> Blame {
         let is_masked = |fault: Fault| {
             let rest = without(&run.params, &[Cause::Fault(fault)]);
-            causes.len() > 1 && Trace::of(rest.setup()).events == run.trace.events
+            causes.len() > 1 && Trace::within(rest.setup(), budget).events == run.trace.events
         };
         let mut blame = Blame { struck: Vec::new(), masked: Vec::new() };
         for &cause in causes.iter().rev() {
             match cause {
                 Cause::Fault(fault) if is_masked(fault) => blame.masked.push(fault),
                 Cause::Fault(fault) => {
-                    blame.struck.push(of_fault(run, decisive_part(run, harm, fault)))
+                    blame.struck.push(of_fault(run, decisive_part(run, harm, fault, budget)))
                 }
                 Cause::Setting(key) => blame.struck.push(of_setting(run, key)),
             }
@@ -86,11 +86,11 @@ impl Blame {
 }
 
 /// The fault, or a part of it that would have done the same harm.
-fn decisive_part(run: &Run, harm: Property, fault: Fault) -> Fault {
+fn decisive_part(run: &Run, harm: Property, fault: Fault, budget: &Budget) -> Fault {
     let is_enough = |milder: &Fault| {
         let faults =
             run.setup().faults.filter_map(|_, it| Some(if it == fault { *milder } else { it }));
-        does_harm(harm, &Outcome::of(Setup { faults, ..*run.setup() }))
+        does_harm(harm, &Outcome::within(Setup { faults, ..*run.setup() }, budget))
     };
     fault.milder().filter(is_enough).unwrap_or(fault)
 }

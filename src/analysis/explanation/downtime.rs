@@ -2,7 +2,7 @@
 
 use crate::analysis::diagnosis::{Cause, without};
 use crate::analysis::run::{NEVER, Run};
-use crate::sim::{ClientId, Duration, Ended, Fault, WhatIf, World};
+use crate::sim::{Budget, ClientId, Duration, Ended, Fault, WhatIf, World};
 
 /// The longest time in a run in which a live client wanted to work, and nobody did.
 #[derive(Clone, PartialEq, Debug)]
@@ -58,10 +58,11 @@ const LEAST_COST: Duration = Duration::from_millis(500);
 impl Downtime {
     /// `None` if somebody always worked, or if the end of that time is not in the run. Everything is
     /// about that one time, however many others a run has.
-    pub(super) fn of(run: &Run) -> Option<Downtime> {
+    pub(super) fn of(run: &Run, budget: &Budget) -> Option<Downtime> {
         let span = run.longest_idle().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
         let (setup, length) = (*run.setup(), span.length());
-        let saving = |world: World| length.saturating_sub(world.idle_between(span.from, span.to));
+        let saving =
+            |world: World| length.saturating_sub(world.idle_between(span.from, span.to, budget));
         let turn =
             run.turns.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
         let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.why);
@@ -78,7 +79,7 @@ impl Downtime {
         let is_to_blame = |fault: &Fault| {
             let world = World::new(without(&run.params, &[Cause::Fault(*fault)]).setup());
             let onset = span.from + length.min(LEAST_COST);
-            let has_begun_it = world.clone().idle_between(span.from, onset).is_zero();
+            let has_begun_it = world.clone().idle_between(span.from, onset, budget).is_zero();
             // Any fault can change what a waiter draws, so a small saving proves nothing.
             has_begun_it || saving(world) * 4 > length
         };

@@ -4,7 +4,7 @@ use super::blame::{CarelessRenewal, careless_renewal};
 use crate::analysis::diagnosis::{Cause, Finding};
 use crate::analysis::run::{NEVER, Overlap, Run, Saved, Turn};
 use crate::link::schema;
-use crate::sim::{ClientId, Duration, GaveUp, Policy, Property, Token, WhatIf};
+use crate::sim::{Budget, ClientId, Duration, GaveUp, Policy, Property, Token, WhatIf};
 
 /// What a run shows of a harm, besides its victims.
 #[derive(Clone, PartialEq, Debug)]
@@ -133,6 +133,7 @@ impl Evidence {
     pub(super) fn of(
         run: &Run,
         Finding { harm, victims, causes, conditions }: &Finding,
+        budget: &Budget,
     ) -> Evidence {
         match harm {
             Property::LostUpdate => {
@@ -169,7 +170,7 @@ impl Evidence {
             Property::Stepdown => {
                 let mut own = run.tries().filter(|it| victims.contains(&it.id));
                 let were_healthy = own.all(|it| it.freezes.is_empty() && it.hangs.is_empty());
-                Evidence::Stepdown { were_healthy, price: price(run) }
+                Evidence::Stepdown { were_healthy, price: price(run, budget) }
             }
             Property::Stuck => Evidence::Stuck(stranded(run)),
             _ => Evidence::None,
@@ -225,7 +226,7 @@ fn free_lock(run: &Run) -> Option<FreeLock> {
 }
 
 /// What a leader gained by giving up.
-fn price(run: &Run) -> Price {
+fn price(run: &Run, budget: &Budget) -> Price {
     // Libraries look at their timers about once a second.
     let is_late = run.tries().any(|it| {
         it.gave_up.is_some_and(|(at, why)| {
@@ -241,7 +242,8 @@ fn price(run: &Run) -> Price {
         Price::InVain
     } else if is_late && !run.trace.outcome.is_guarded {
         Price::TooLate
-    } else if WhatIf::HoldOn.world(setup).is_some_and(|it| it.outcome_at(until).is_unsafe()) {
+    } else if WhatIf::HoldOn.world(setup).is_some_and(|it| it.outcome_at(until, budget).is_unsafe())
+    {
         Price::Safety
     } else {
         Price::Needless

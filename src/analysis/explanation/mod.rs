@@ -10,10 +10,10 @@ pub use downtime::{Downtime, Holdup};
 pub use evidence::{Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 pub use harmless::{Calm, Fate, Harmless, Leadership, Sequel, Term};
 
-use super::diagnosis::{Cause, Diagnosis, Finding, diagnose};
+use super::diagnosis::{Cause, Diagnosis, Finding, diagnose_within};
 use super::run::Run;
 use crate::link::{Params, Renewal, schema};
-use crate::sim::{OutcomeClass, Property, Target};
+use crate::sim::{Budget, OutcomeClass, Property, Target};
 
 /// All that the verdict of a run says.
 #[derive(Clone, PartialEq, Debug)]
@@ -59,7 +59,16 @@ pub struct Case {
 
 /// Diagnoses a run, and collects the evidence. That runs the model again, without each suspect.
 pub fn explain(run: &Run) -> Explanation {
-    let diagnosis = diagnose(&run.params, &run.trace);
+    explanation(run, &Budget::unlimited())
+}
+
+/// The same, if a budget is enough for all those runs.
+pub fn explain_within(run: &Run, budget: &Budget) -> Option<Explanation> {
+    Some(explanation(run, budget)).filter(|_| !budget.is_spent())
+}
+
+fn explanation(run: &Run, budget: &Budget) -> Explanation {
+    let diagnosis = diagnose_within(&run.params, &run.trace, budget);
     let Diagnosis { class, findings } = &diagnosis;
     let worst = findings.iter().find(|it| it.harm.severity() == *class);
     let main = match worst {
@@ -70,13 +79,14 @@ pub fn explain(run: &Run) -> Explanation {
                 .retain(|it| !finding.harm.is_liveness() || *it != Cause::Setting(&schema::WORK));
             conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
             let conditions =
-                (!conditions.is_empty()).then(|| Blame::of(run, finding.harm, &conditions));
-            Account::Harm { case: case(run, finding).into(), conditions }
+                (!conditions.is_empty()).then(|| Blame::of(run, finding.harm, &conditions, budget));
+            Account::Harm { case: case(run, finding, budget).into(), conditions }
         }
         None if *class == OutcomeClass::Incomplete => Account::Unknown,
         None => Account::Harmless(Harmless::of(run)),
     };
-    let others = findings.iter().filter(|it| Some(*it) != worst).map(|it| case(run, it)).collect();
+    let others =
+        findings.iter().filter(|it| Some(*it) != worst).map(|it| case(run, it, budget)).collect();
     // A leader is there to work all the time. Others wait anyway, and a job only counts if it is missed.
     let counts = match run.workload().is_scheduled() {
         true => run.trace.outcome.missed > 0,
@@ -85,16 +95,26 @@ pub fn explain(run: &Run) -> Explanation {
                 || *class == OutcomeClass::Safe
         }
     };
-    Explanation { downtime: counts.then(|| Downtime::of(run)).flatten(), diagnosis, main, others }
+    Explanation {
+        downtime: counts.then(|| Downtime::of(run, budget)).flatten(),
+        diagnosis,
+        main,
+        others,
+    }
 }
 
-fn case(run: &Run, finding: &Finding) -> Case {
-    let blame = Blame::of(run, finding.harm, &finding.causes);
+fn case(run: &Run, finding: &Finding, budget: &Budget) -> Case {
+    let blame = Blame::of(run, finding.harm, &finding.causes, budget);
     let outlasts_lease = ![Property::Stuck, Property::MissedJob].contains(&finding.harm)
         && blame.masked.is_empty()
         && finding.causes.iter().all(takes_time)
         && run.tries().any(|client| client.lease_over.is_some());
-    Case { finding: finding.clone(), evidence: Evidence::of(run, finding), blame, outlasts_lease }
+    Case {
+        finding: finding.clone(),
+        evidence: Evidence::of(run, finding, budget),
+        blame,
+        outlasts_lease,
+    }
 }
 
 /// Whether a cause is about a length of time, which readers compare with the lease.

@@ -1,5 +1,7 @@
 //! The types that the events of a run are sorted into.
 
+use serde::{Deserialize, Serialize};
+
 use super::NEVER;
 use crate::sim::{
     ClientId, Direction, Duration, Ended, GaveUp, Period, Ppm, Refusal, Route, ServerId, Time,
@@ -7,7 +9,7 @@ use crate::sim::{
 };
 
 /// A stretch of time.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Interval {
     /// Its first moment.
     pub from: Time,

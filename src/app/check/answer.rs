@@ -6,20 +6,21 @@ use leptos::either::Either;
 use leptos::prelude::*;
 
 use super::figures::{Figures, Plots};
-use super::worker::Reply;
+use super::requests::AnswerTo;
 use super::{Check, show_answer};
 use crate::app::shared::browser;
 use crate::app::shared::clipboard::copy;
+use crate::app::shared::worker::Replied;
 use crate::link::check::CheckQuery;
 use crate::text::check::symptoms::{Cause, Likelihood, symptom_words};
 use crate::text::check::{Answer, Cell, Code, Remark, Row, Step};
 
 /// The causes of the reader's symptom. Once there is an answer, it tells them apart.
 #[component]
-pub fn Causes(check: Check, current: Signal<Option<Arc<Reply<Answer>>>>) -> impl IntoView {
+pub fn Causes(check: Check, current: Signal<Option<Arc<Replied<AnswerTo>>>>) -> impl IntoView {
     let symptom = Memo::new(move |_| check.query.read().symptom);
     let cause = move |(place, cause): (usize, &'static Cause)| {
-        let likelihood = move || current.get().and_then(|it| it.content.causes.get(place).copied());
+        let likelihood = move || current.get().and_then(|it| it.reply.causes.get(place).copied());
         view! {
             <li class:fits=move || likelihood() == Some(Likelihood::Fits)>
                 {cause.text} " " <small>{move || likelihood().map(Likelihood::words)}</small>
@@ -40,7 +41,7 @@ pub fn Causes(check: Check, current: Signal<Option<Arc<Reply<Answer>>>>) -> impl
 
 /// One answer, from its headline to its assumptions.
 #[component]
-pub fn Explained(check: Check, reply: Arc<Reply<Answer>>) -> impl IntoView {
+pub fn Explained(check: Check, answer: Arc<Replied<AnswerTo>>) -> impl IntoView {
     let Answer {
         headline,
         why,
@@ -56,8 +57,8 @@ pub fn Explained(check: Check, reply: Arc<Reply<Answer>>) -> impl IntoView {
         program,
         assumptions,
         ..
-    } = reply.content.clone();
-    let advised = proposed.as_deref().map_or(reply.query, |it| CheckQuery::parse(it).0);
+    } = answer.reply.clone();
+    let advised = proposed.as_deref().map_or(answer.request.0, |it| CheckQuery::parse(it).0);
     let columns: Vec<String> = figures.iter().map(|it| it.text.to_lowercase()).collect();
     let way = move |Remark { text, query }| {
         query.map(|query| view! { <CheckLink check query class="btn" text /> })
@@ -72,7 +73,7 @@ pub fn Explained(check: Check, reply: Arc<Reply<Answer>>) -> impl IntoView {
         <h2 class:no=is_bad>{headline}</h2>
         <p>{why}</p>
         {(!ways_out.is_empty()).then(|| view! { <div class="ways"><h3>"Choose a way out"</h3>{ways_out.into_iter().map(way).collect_view()}</div> })}
-        <Figures shown=figures caption guards=reply.query.guards() />
+        <Figures shown=figures caption guards=answer.request.0.guards() />
         {(!steps.is_empty()).then(|| view! { <ol class="changes">{steps.into_iter().map(|step| view! { <Change step /> }).collect_view()}</ol> })}
         <Needs rows columns />
         <p class="small">

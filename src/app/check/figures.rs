@@ -3,11 +3,13 @@
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
 
-use super::worker::{self, Replies};
+use super::AT_WORK;
+use super::requests::PlotOf;
 use crate::analysis::Run;
-use crate::analysis::adviser::Tradeoff;
+
 use crate::app::shared::browser;
 use crate::app::shared::canvas::{paint, theme};
+use crate::app::shared::worker::Replies;
 use crate::link::Query;
 use crate::link::check::{CheckQuery, Guards, Length};
 use crate::picture::Shape;
@@ -82,15 +84,13 @@ pub fn Figures(shown: Vec<Remark>, caption: String, guards: Guards) -> impl Into
 #[component]
 pub fn Plots(query: CheckQuery) -> impl IntoView {
     let is_open = RwSignal::new(false);
-    let Replies { latest: points, status } = worker::ask::<Vec<Tradeoff>>(
-        worker::PLOT,
-        Signal::derive(move || is_open.get().then_some(query)),
-    );
+    let replies = Replies::to(Memo::new(move |_| is_open.get().then_some(PlotOf(query))));
+    let points = replies.latest;
     let figure = move |of: Length| {
         let draw = move |width| {
             Some(Drawn {
                 height: PLOT_HEIGHT,
-                shapes: plot(&points.get()?.content, of, &query, width),
+                shapes: plot(&points.get()?.reply, of, &query, width),
             })
         };
         view! { <Drawing label=format!("{}: it grows with the lease.", plot_words(of).title) draw /> }
@@ -98,7 +98,7 @@ pub fn Plots(query: CheckQuery) -> impl IntoView {
     view! {
         <details on:toggle:target=move |event| is_open.set(event.target().open())>
             <summary>"Other leases, as a plot"</summary>
-            <Show when=move || points.read().is_some() fallback=move || view! { <p>{status}</p> }>
+            <Show when=move || points.read().is_some() fallback=move || view! { <p>{move || replies.status(AT_WORK)}</p> }>
                 <div class="figures">{[Length::Freeze, Length::Wait].map(figure)}</div>
                 <p class="small">"The dot is the lease that we propose or keep. A deadline grows with the lease."</p>
             </Show>

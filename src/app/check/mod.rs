@@ -4,23 +4,24 @@ mod answer;
 mod fields;
 mod figures;
 mod finder;
-mod worker;
-
-pub use worker::reply;
+pub mod requests;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use leptos::prelude::*;
 
 use super::shared::browser;
+use super::shared::worker::Replies;
 use crate::link::check::CheckQuery;
-use crate::text::check::Answer;
+
 use crate::text::check::form::{Form, Missing};
 use answer::{Causes, Explained};
 use fields::Fields;
 use finder::Finder;
-use worker::{Replies, Reply};
+use requests::AnswerTo;
+
+/// What stands in the place of an answer until it has come.
+const AT_WORK: &str = "Checking …";
 
 /// The signals that all components of the page share.
 #[derive(Clone, Copy)]
@@ -100,10 +101,10 @@ pub fn CheckPage() -> impl IntoView {
         window_event_listener(leptos::ev::popstate, move |_| check.load(&browser::query_string()));
     on_cleanup(move || moved.remove());
     Effect::new(move || browser::set_theme(check.query.read().theme));
-    let asked = Memo::new(move |_| check.asked());
-    let Replies { latest: reply, status } = worker::ask::<Answer>(worker::ANSWER, asked.into());
-    let current = Signal::derive(move || reply.get().filter(|it| Some(it.query) == asked.get()));
-    let headline = move || current.get().map(|it| it.content.headline.clone());
+    let asked = Memo::new(move |_| check.asked().map(AnswerTo));
+    let answers = Replies::to(asked);
+    let current = Signal::derive(move || answers.current());
+    let headline = move || current.get().map(|it| it.reply.headline.clone());
     let notice = |text: String| view! { <p class="notice">{text}</p> };
     view! {
         <Finder check />
@@ -117,7 +118,7 @@ pub fn CheckPage() -> impl IntoView {
                 <p class="hidden" role="status">{headline}</p>
                 <Causes check current />
                 <Show when=move || asked.read().is_some() fallback=move || view! { <Invitation check /> }>
-                    <Latest check reply status is_stale=Signal::derive(move || current.read().is_none()) />
+                    <Latest check answers />
                 </Show>
             </section>
         </div>
@@ -133,16 +134,12 @@ fn show_answer() {
 
 /// The last answer that has come. One for an earlier input is greyed out, and cannot be used.
 #[component]
-fn Latest(
-    check: Check,
-    reply: Signal<Option<Arc<Reply<Answer>>>>,
-    status: Signal<&'static str>,
-    is_stale: Signal<bool>,
-) -> impl IntoView {
+fn Latest(check: Check, answers: Replies<AnswerTo>) -> impl IntoView {
+    let is_stale = Signal::derive(move || answers.current().is_none());
     view! {
-        <p class="progress" hidden=move || !is_stale.get()>{status}</p>
+        <p class="progress" hidden=move || !is_stale.get()>{move || answers.status(AT_WORK)}</p>
         <div aria-busy=move || is_stale.get().to_string() inert=is_stale>
-            {move || reply.get().map(|reply| view! { <Explained check reply /> })}
+            {move || answers.latest.get().map(|answer| view! { <Explained check answer /> })}
         </div>
     }
 }

@@ -24,13 +24,22 @@ pub fn follow(page: Page, query: String) {
 }
 
 fn run(page: Page, authored: StoredValue<String>, name: &str, argument: &str) {
-    let now = page.player.now.get_untracked();
     match name {
         "show" => {
             show(page, &steered(&authored.get_value(), argument, &page.query.get_untracked()));
             authored.set_value(argument.into());
         }
         "reset" => page.load(&authored.get_value()),
+        _ => {
+            let (name, argument) = (name.to_string(), argument.to_string());
+            page.scenes.when_shown(move || steer_player(page, &name, &argument));
+        }
+    }
+}
+
+fn steer_player(page: Page, name: &str, argument: &str) {
+    let now = page.player.now.get_untracked();
+    match name {
         "play" if !now.is_playing => page.play_or_pause(),
         "pause" => page.player.pause(),
         // The whole run comes after the last turning point, so a step from there starts over.

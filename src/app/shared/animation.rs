@@ -1,4 +1,4 @@
-//! Saves the story as a GIF. This is a chunk of its own, because of the encoder.
+//! Saves the story as a GIF.
 
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -10,10 +10,7 @@ use super::page::Page;
 use crate::picture::export::{Gif, file_name};
 use crate::picture::{Scene, frames};
 
-/// The button until its chunk is loaded.
-pub const BUTTON: &str = r#"<button class="btn" data-id="gif">Story (GIF)</button>"#;
-
-/// The button, and its progress. A press has loaded it, so it saves at once.
+/// The button, and its progress.
 #[component]
 pub fn Animation(page: Page) -> impl IntoView {
     let (says, is_busy) = (RwSignal::new(String::new()), StoredValue::new(false));
@@ -30,7 +27,6 @@ pub fn Animation(page: Page) -> impl IntoView {
             is_busy.set_value(false);
         });
     };
-    save();
     view! {
         <button class="btn" data-id="gif" on:click=move |_| save()>"Story (GIF)"</button>
         " " <span class="small" role="status">{says}</span>

@@ -4,13 +4,12 @@ use gloo_timers::callback::Timeout;
 use leptos::prelude::*;
 
 use super::browser::now;
-use super::time_slicing::Slices;
+use super::time_slicing::{STEPS, Slices};
 
 /// The debounce time of the input, in milliseconds: not every
 /// position of a slider needs one.
 const SETTLED: u32 = 150;
-/// How many steps of runs are taken at a time: a fraction of a millisecond's worth.
-const STEPS: u64 = 250;
+
 /// How often what is known is shown, in milliseconds.
 const LOOK: f64 = 300.0;
 

@@ -86,9 +86,14 @@ pub fn is_typing() -> bool {
     focused.is_some_and(|it| it.matches("input[type=text]:not([readonly]), textarea") == Ok(true))
 }
 
+/// The first element that matches a selector.
+pub fn find(selector: &str) -> Option<Element> {
+    document().query_selector(selector).ok().flatten()
+}
+
 /// The element around the picture.
 pub fn stage() -> Option<Element> {
-    document().query_selector(".stage").ok().flatten()
+    find(".stage")
 }
 
 /// Scrolls to an element, if it is out of sight.
@@ -250,11 +255,4 @@ pub fn now() -> f64 {
 pub fn wants_no_motion() -> bool {
     let media = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
     media.is_some_and(|media| media.matches())
-}
-
-/// Shows the page's notice that its program did not start.
-pub fn show_failure() {
-    if let Some(root) = document().document_element() {
-        let _ = root.set_attribute("data-failed", "");
-    }
 }

@@ -4,17 +4,16 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use super::page::{Change, Page};
-use super::{browser, handles};
-use crate::analysis::next_step::NextStep;
+use super::browser;
+use super::next::Next;
+use super::page::Page;
 use crate::analysis::quiz::Answer;
-use crate::app::simulator::lesson;
-use crate::course::Position;
+
 use crate::link::View;
 use crate::picture::{Place, Question};
 use crate::sim::Time;
+use crate::text::intro;
 use crate::text::quiz::{answer_name, feedback};
-use crate::text::{Button, button, intro};
 
 /// Where the whole page is, from a figure.
 const WHOLE_PAGE: &str = "../?";
@@ -27,22 +26,14 @@ const AGAIN: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z
 #[component]
 pub fn Caption(page: Page) -> impl IntoView {
     let is_at_rest = move || page.player.now.get().after.is_none();
-    let question = move || page.question().filter(|_| is_at_rest());
-    let class = move || {
-        let is_bad = match &page.sight.get().moment {
-            None => page.verdict().is_bad,
-            Some(moment) => moment.tells_loss,
-        };
-        if is_bad { "strip bad" } else { "strip" }
-    };
-    let says = move || match &page.sight.get().moment {
-        Some(moment) => moment.caption.clone(),
-        None => page.verdict().title,
-    };
+    let question =
+        move || page.question().filter(|_| is_at_rest() && !page.scenes.is_pending.get());
+    let class = move || if page.tells_harm() { "strip bad" } else { "strip" };
     let feedback = move || {
         page.asked.get().and_then(|asked| Some(feedback(&asked.question.puzzle, asked.given?)))
     };
     let why = move || match feedback() {
+        _ if page.scenes.is_pending.get() => String::new(),
         Some(feedback) => feedback,
         None if is_at_rest() && question().is_none() => page.verdict().reason,
         // The page has the premise above its picture.
@@ -54,28 +45,14 @@ pub fn Caption(page: Page) -> impl IntoView {
         }
         None => String::new(),
     };
-    // One button for both, so that it keeps the focus.
-    let next = Memo::new(move |_| match page.stop.get() {
-        _ if !is_at_rest() => Button { says: "Skip to the end".into(), how: String::new() },
-        Some(stop) => lesson::button(stop),
-        None => button(&page.scene.get().next),
-    });
     view! {
         <div class=class>
             <PlayButton page />
             <div class="say" aria-live="polite">
-                <p class="cap">{says}</p>
+                <p class="cap">{move || page.caption()}</p>
                 <p class="why" class:feedback=move || feedback().is_some()>{why}</p>
             </div>
-            <button
-                data-id="next"
-                class=move || if is_at_rest() { "act" } else { "act skip" }
-                hidden=move || question().is_some() || page.is_fixed() && is_at_rest()
-                on:click=move |_| act(page)
-            >
-                <span>{move || next.get().says}</span>
-                <small>{move || next.get().how}</small>
-            </button>
+            <Next page />
             {move || question().map(|question| view! { <Answers page question /> })}
             {(page.place == Place::Embedded).then(|| view! { <WholePage page /> })}
         </div>
@@ -151,31 +128,5 @@ pub fn PlayButton(page: Page) -> impl IntoView {
         <button class="play" data-id="play" aria-label=move || state().0 on:click=press>
             <svg viewBox="0 0 20 20" aria-hidden="true"><path d=move || state().1></path></svg>
         </button>
-    }
-}
-
-/// Ends the story, or takes the next step after it.
-pub fn act(page: Page) {
-    if page.player.now.get_untracked().after.is_some() {
-        return page.player.show_whole_run();
-    }
-    let before = page.scene.get_untracked();
-    match (page.stop.get_untracked().map(Position::next), before.next) {
-        (Some(Some(stop)), _) => {
-            page.panel.set(None);
-            page.follow(stop.stop().query());
-        }
-        (Some(None), _) => return lesson::show_summary(page),
-        (None, NextStep::Begin(_, to) | NextStep::Remedy(_, _, to)) => {
-            page.change(Change::Step, |params| *params = to)
-        }
-        (None, NextStep::Unveil) => page.set_veil(false),
-        (None, NextStep::Grow) => return handles::grow(page),
-    }
-    // The reader has just seen what both runs have in common.
-    let story = &page.scene.get_untracked().story;
-    page.play(story.beats[story.first_news(&before.story)].start());
-    if page.place == Place::Page {
-        request_animation_frame(|| browser::reveal("#simulator .strip"));
     }
 }

@@ -1,17 +1,17 @@
 //! Compares the run with another one.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 
 use super::page::{Change, Page, Panel};
+use super::requests::{AT_WORK, VerdictOn};
+use super::worker::Replies;
+use crate::analysis::Run;
 use crate::analysis::comparison::first_difference;
-use crate::analysis::{Run, explain};
 use crate::link::{Against, Query, View, other_service, swapped};
-use crate::picture::Scene;
+use crate::picture::{Runs, Scene, quick_verdict};
 use crate::sim::{Policy, ServiceKind, Time};
 use crate::text::comparison::{against_name, check_name, names, parting};
-use crate::text::{service_name, verdict, why_unavailable};
+use crate::text::{Verdict, service_name, why_unavailable};
 
 /// What became of the data in both runs, and what else can stand below.
 #[component]
@@ -21,7 +21,7 @@ pub fn Compare(page: Page) -> impl IntoView {
         page.turn(Change::Step, against.beside(&page.query.get_untracked(), before));
     };
     Effect::new(move || {
-        let has_other = page.scene.with_untracked(|scene| scene.other.is_some());
+        let has_other = Runs::of(&page.query.get_untracked()).other.is_some();
         if page.panel.get() == Some(Panel::Compare) && !has_other {
             show(Against::Check);
         }
@@ -62,7 +62,7 @@ pub fn Compare(page: Page) -> impl IntoView {
                 "as it was before my last change"
             </Offer>
         </fieldset>
-        <p class="versus">{move || both(page, &page.scene.get(), shown.get())}</p>
+        <Both page shown />
         <p class="small">{move || parting.get().map(|(_, says)| says)} " " {tokens}</p>
         <p class="row">
             <button class="txt line" on:click=swap>"Swap the two"</button>
@@ -146,18 +146,28 @@ fn OtherService(
 }
 
 /// What became of the data above and below.
-fn both(page: Page, scene: &Arc<Scene>, shown: Option<Against>) -> impl IntoView + use<> {
-    let query = page.query.get_untracked();
-    let below = scene.other.as_ref().zip(query.other()).map(|(run, other)| {
-        let name = match shown {
+#[component]
+fn Both(page: Page, shown: Memo<Option<Against>>) -> impl IntoView {
+    let quick = Memo::new(move |_| page.scene.get().other.as_ref().and_then(quick_verdict));
+    let slow = Replies::to(Memo::new(move |_| {
+        let other = page.scene.get().other.as_ref()?.params;
+        quick.read().is_none().then(|| VerdictOn(Runs::of(&other.into())))
+    }));
+    let bold = |verdict: Verdict| view! { <b class:no=verdict.is_bad>{verdict.title}</b> };
+    let both = move || {
+        let (scene, query) = (page.scene.get(), page.query.get_untracked());
+        let other = scene.other.as_ref().and(query.other())?;
+        let name = match shown.get() {
             Some(against) => against_name(against, &query),
             None => names(&query, &other)[1].clone(),
         };
-        let verdict = verdict(run, &explain(run));
-        view! { " Below (" {name} "): " <b class:no=verdict.is_bad>{verdict.title}</b> }
-    });
-    let above = scene.verdict.clone();
-    below.map(|below| view! { "Above: " <b class:no=above.is_bad>{above.title}</b> {below} })
+        let below = quick.get().or_else(|| Some(slow.current()?.reply.clone()));
+        let status = below.is_none().then(|| slow.status(AT_WORK));
+        Some(
+            view! { "Above: " {bold(scene.verdict.clone())} " Below (" {name} "): " {below.map(bold)} {status} },
+        )
+    };
+    view! { <p class="versus" hidden=page.scenes.is_pending>{both}</p> }
 }
 
 /// When the two runs begin to differ, and how.

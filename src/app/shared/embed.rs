@@ -30,14 +30,30 @@ const QUESTIONS: [(Option<Subject>, &str); 3] = [
 
 /// A snippet for the run that is shown, with a preview once it is opened.
 #[component]
-pub fn Embed(shown: Signal<Query>, says: RwSignal<String>) -> impl IntoView {
+pub fn Embed(
+    shown: Signal<Query>,
+    /// Whether that is out of sight, or about to change again.
+    is_changing: Signal<bool>,
+    says: RwSignal<String>,
+) -> impl IntoView {
     let choices = RwSignal::new(Choices::new(Host::Html));
     let is_open = RwSignal::new(false);
-    let text = move || snippet(&own_site(), &shown.get(), &choices.get());
+    // A snippet runs its link to find its height. So there is none until it is seen, and none for each frame.
+    let settled = Memo::new(move |before: Option<&Query>| match before {
+        Some(before) if is_changing.get() => *before,
+        Some(_) | None => shown.get(),
+    });
+    let text = move || {
+        if is_open.get() {
+            snippet(&own_site(), &settled.get(), &choices.get())
+        } else {
+            String::new()
+        }
+    };
     // Another address in the same frame would be a step of the browser's history. So the address is
     // the frame's key, and each one gets a new frame.
     let preview = move || {
-        let query = choices.get().query(&shown.get());
+        let query = choices.get().query(&settled.get());
         is_open.get().then(|| (address("", &query), height(&query)))
     };
     let needed = move || file(&own_site(), &choices.get());

@@ -4,11 +4,13 @@ use leptos::prelude::*;
 
 use super::browser;
 use super::page::{Change, Page};
+use crate::analysis::run::Interval;
 use crate::link::presets::Pick;
 use crate::link::{Params, Value, ranges, schema};
 use crate::picture;
 use crate::picture::{Grip, HandleKind, Held, nearest, slide};
-use crate::sim::Duration;
+use crate::sim::{Duration, Time};
+use crate::text::shortest_loss;
 
 /// By how much a key changes the lease.
 const LEASE_STEP: Duration = Duration::from_millis(500);
@@ -196,24 +198,25 @@ fn make_room(page: Page, pointer: StoredValue<f64>, offset: StoredValue<f64>) {
 }
 
 /// Lets A's fault grow until data is lost, and says how long it may last.
-pub fn grow(page: Page) {
+pub fn grow(page: Page, losses: &[Interval]) {
     let scene = page.scene.get_untracked();
     let handles = picture::handles(&scene.run);
     let handle = handles.into_iter().find(|handle| handle.kind == HandleKind::Pause);
-    let Some((handle, limit)) = handle.zip(scene.losses.first()) else {
+    let Some((handle, limit)) = handle.zip(losses.first()) else {
         return;
     };
-    let end = limit.from.since(crate::sim::Time::ZERO).round_up(PAUSE_STEP);
+    let limit = limit.from.since(Time::ZERO);
+    let end = limit.round_up(PAUSE_STEP);
     page.adjusted.set_value(None);
     page.change(Change::Adjustment(schema::PAUSE.name), |params| params.pause = end);
     // The axis is that of the longest fault, and holds still.
     let axis = page.sight.get_untracked().picture.axis.clone();
     let start = end.saturating_sub(PAUSE_STEP * 14).max(PAUSE_STEP);
     page.held.set(Some(Held { handle, length: start, axis }));
-    grow_to(page, start, end, page.player.version());
+    grow_to(page, start, limit, page.player.version());
 }
 
-fn grow_to(page: Page, now: Duration, end: Duration, version: u32) {
+fn grow_to(page: Page, now: Duration, limit: Duration, version: u32) {
     // Whatever a reader does meanwhile stops it.
     if page.player.version() != version || page.held.get_untracked().is_none() {
         return;
@@ -222,11 +225,11 @@ fn grow_to(page: Page, now: Duration, end: Duration, version: u32) {
     let version = page.player.version();
     let pause = if browser::wants_no_motion() { 400 } else { 130 };
     let next = move || {
-        if now < end {
-            grow_to(page, now + PAUSE_STEP, end, version);
+        if now < limit {
+            grow_to(page, now + PAUSE_STEP, limit, version);
         } else if page.player.version() == version {
             page.held.set(None);
-            page.player.answer(page.scene.get_untracked().limit());
+            page.player.answer(shortest_loss(limit, &page.scene.get_untracked().verdict));
         }
     };
     set_timeout(next, std::time::Duration::from_millis(pause));

@@ -13,13 +13,13 @@ pub fn Moments(page: Page) -> impl IntoView {
             return "visibility: hidden".into();
         }
         let after = page.player.now.get().after;
-        let told = after.map_or(0.0, |after| page.scene.get().story.told(after));
+        let told = after.map_or(0.0, |after| page.scene.get().story().told(after));
         format!("--told: {}", (told * 100.0) as i32)
     };
     let beats = move || {
         let scene = page.scene.get();
         let beat = |(index, caption): (usize, &String)| {
-            let go = move |_| page.player.go(page.scene.get_untracked().story.after(index));
+            let go = move |_| page.player.go(page.scene.get_untracked().story().after(index));
             let label = format!("{}. {caption}", index + 1);
             view! {
                 <button data-id=format!("moment-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=go>
@@ -27,7 +27,7 @@ pub fn Moments(page: Page) -> impl IntoView {
                 </button>
             }
         };
-        scene.story.beats.iter().map(|beat| &beat.caption).enumerate().map(beat).collect_view()
+        scene.story().beats.iter().map(|beat| &beat.caption).enumerate().map(beat).collect_view()
     };
     view! { <div class="pips" role="group" aria-label="Moments of the story" style=told>{beats}</div> }
 }

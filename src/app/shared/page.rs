@@ -5,16 +5,22 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 mod derived;
+mod playing;
+mod scenes;
 
 use super::browser;
+use super::next::Deferred;
 use super::player::Player;
-use derived::{derived, first_panel, peers, scene};
+use super::requests::FollowUpTo;
+use super::worker::Replies;
+use derived::{derived, first_panel, is_fixed, peers, wanted_follow_up};
+use scenes::Scenes;
 
 use crate::analysis::quiz::Answer;
 use crate::course::Position;
 use crate::link::presets::{Pick, Picker};
 use crate::link::{Chain, Params, Query, Quiz, Subject, View};
-use crate::picture::{Held, Picture, Place, Playhead, Question, Scene, Shown, TimeAxis};
+use crate::picture::{Held, Picture, Place, Playhead, Question, Scene, Shown, Story, TimeAxis};
 use crate::sim::{Duration, Time};
 use crate::text::{Verdict, why_unavailable};
 
@@ -32,6 +38,12 @@ pub struct Page {
     pub place: Place,
     /// The run that it stands for, with its story and its end.
     pub scene: Memo<Arc<Scene>>,
+    /// Whether that is still the run before, since the new one is long.
+    pub scenes: Scenes,
+    /// What is offered after the run.
+    pub follow_ups: Replies<FollowUpTo>,
+    /// A press of the next button that came before that.
+    pub deferred: StoredValue<Option<Deferred>>,
     /// Where the story is.
     pub player: Player,
     /// The width of the picture, in pixels.
@@ -141,10 +153,11 @@ impl Page {
         let stop = Memo::new(move |_| Position::of(&query.get()).filter(|_| place == Place::Page));
         // A slide enlarges the low picture of a figure.
         let drawn = Memo::new(move |_| if is_presented.get() { Place::Embedded } else { place });
-        let scene = scene(
+        let scenes = Scenes::of(
             Signal::derive(move || attack.get().map_or_else(|| query.get(), Query::from)),
             drawn,
         );
+        let scene = scenes.shown;
         let (width, held_axis) = (RwSignal::new(FIRST_WIDTH), RwSignal::new(None));
         let peers = peers(scene, stop);
         let axis = derived(move |_| {
@@ -153,6 +166,9 @@ impl Page {
         let player = Player::new();
         let (held, difference) = (RwSignal::new(None::<Held>), RwSignal::new(None));
         let asked = RwSignal::new(None::<Asked>);
+        let follow_ups = Replies::to(Memo::new(move |_| {
+            wanted_follow_up(&query.get(), place, stop.get().is_some(), held.read().is_some())
+        }));
         let sight = derived(move |_| {
             let (scene, axis, held) = (scene.get(), axis.get(), held.get());
             let after = player.now.get().after;
@@ -160,13 +176,15 @@ impl Page {
                 let picture = scene.asked(&question, width.get(), &axis);
                 return Sight { picture, moment: Some(question.moment.clone()) };
             }
-            let moment = after.map(|after| scene.story.moment(after, &axis));
+            let moment = after.map(|after| scene.story().moment(after, &axis));
+            let follow_up = held.as_ref().and_then(|_| follow_ups.recent());
             let picture = scene.picture(Shown {
                 width: width.get(),
                 axis: &axis,
                 moment: moment.as_ref(),
                 has_handles: scene.place == Place::Page && panel.get() != Some(Panel::Faults),
                 held: held.as_ref(),
+                losses: follow_up.as_ref().map_or(&[], |it| &it.reply.losses),
                 difference: difference.get(),
             });
             Sight { picture, moment }
@@ -176,6 +194,9 @@ impl Page {
             notices,
             place,
             scene,
+            scenes,
+            follow_ups,
+            deferred: StoredValue::default(),
             player,
             width,
             held,
@@ -197,16 +218,24 @@ impl Page {
             slides: StoredValue::default(),
         };
         page.ask();
+
         page
     }
 
     /// Asks what the link wants to be asked.
     fn ask(self) {
-        let asks = |quiz| {
-            let question = Arc::new(Question::new(&self.scene.get_untracked().run, quiz));
-            Asked { question, given: None }
+        let ask = move || {
+            let asks = |quiz| {
+                let question = Arc::new(Question::new(&self.scene.get_untracked().run, quiz));
+                Asked { question, given: None }
+            };
+            self.asked.set(self.query.get_untracked().view.quiz.map(asks));
         };
-        self.asked.set(self.query.get_untracked().view.quiz.map(asks));
+        // A question about the run that stands in is not shown, but it hides all that would tell.
+        ask();
+        if self.scenes.is_pending.get_untracked() {
+            self.scenes.when_shown(ask);
+        }
     }
 
     /// Asks the reader how the run ends.
@@ -233,7 +262,7 @@ impl Page {
         query.view.quiz = None;
         self.query.set(query);
         browser::set_address(&query.print(), false);
-        self.play(self.scene.get_untracked().story.decisive());
+        self.play(Story::decisive);
     }
 
     /// Whether readers can change a setting or open a panel. In another page, its author decides.
@@ -280,18 +309,7 @@ impl Page {
 
     /// Whether the author of a figure lets readers change nothing.
     pub fn is_fixed(self) -> bool {
-        self.place == Place::Embedded
-            && self.query.get().view.controls == crate::link::Controls::NONE
-    }
-
-    /// Goes to the moment that the address names, if it names one. Slides begin at the first.
-    pub fn show_moment(self) {
-        let at = self.query.get_untracked().view.t;
-        if !at.is_zero() {
-            self.go_to(Time::ZERO + at);
-        } else if self.is_presented.get_untracked() {
-            self.player.go(0.0);
-        }
+        is_fixed(&self.query.get(), self.place)
     }
 
     /// Shows the run after a choice of the reader, with the values that come and go with it.
@@ -398,58 +416,36 @@ impl Page {
         self.panel.update(|open| *open = open.filter(|&open| open != panel));
     }
 
-    /// Plays from where the story is, or pauses.
-    pub fn play_or_pause(self) {
-        let now = self.player.now.get_untracked();
-        if now.is_playing {
-            self.player.pause();
-        } else {
-            self.play(now.after.unwrap_or_default());
-        }
-    }
-
-    /// Plays from a moment of the story to its end, or to an open question.
-    pub fn play(self, from: f64) {
-        self.held.set(None);
-        self.player.play(self.scene, from, self.tellable());
-    }
-
-    /// How many milliseconds of the story can be told without answering an open question.
-    fn tellable(self) -> f64 {
-        let story = &self.scene.get_untracked().story;
-        open(self.asked.get_untracked()).map_or(story.length, |question| {
-            story.before(question.puzzle.hidden_from, &self.axis.get_untracked())
-        })
-    }
-
-    /// Goes to a moment of the run.
-    pub fn go_to(self, at: Time) {
-        if open(self.asked.get_untracked()).is_some() {
-            return;
-        }
-        let axis = self.axis.get_untracked();
-        self.player.go(self.scene.get_untracked().story.until(at, &axis));
-    }
-
-    /// Goes some turning points on or back. After the last comes the whole run, or the open question.
-    pub fn go_by(self, steps: isize) {
-        let (story, end) = (&self.scene.get_untracked().story, self.tellable());
-        let last = (0..story.beats.len()).take_while(|&beat| story.after(beat) < end).count();
-        let now = self.player.now.get_untracked().after.map(|after| story.told(after) as usize);
-        let to = now.unwrap_or(last).saturating_add_signed(steps);
-        if to < last {
-            self.player.go(story.after(to));
-        } else {
-            self.player.show_whole_run();
-        }
-    }
-
     /// The picture in words, for those who cannot see it.
     pub fn spoken(self) -> String {
+        if let Some(status) = self.scenes.status() {
+            return status.into();
+        }
         match self.question() {
             Some(question) => format!("Timeline, up to a question. {}", question.moment.caption),
             None => self.scene.get().spoken(),
         }
+    }
+
+    /// The line below the picture: what happens at the moment that is shown, or how the run ends.
+    pub fn caption(self) -> String {
+        match (self.scenes.status(), &self.sight.get().moment) {
+            (Some(status), _) => status.into(),
+            (None, Some(moment)) => moment.caption.clone(),
+            (None, None) => self.verdict().title,
+        }
+    }
+
+    /// Whether that line is about harm.
+    pub fn tells_harm(self) -> bool {
+        let is_bad = || {
+            self.sight
+                .get()
+                .moment
+                .as_ref()
+                .map_or_else(|| self.verdict().is_bad, |it| it.tells_loss)
+        };
+        !self.scenes.is_pending.get() && is_bad()
     }
 
     /// What is said of the end: the verdict, or the answer to a question.

@@ -53,7 +53,7 @@ pub fn Panels(page: Page) -> impl IntoView {
             <Opened page panel=Panel::Options chunk=Chunk::Options name="Options" />
             <Opened page panel=Panel::Share chunk=Chunk::Share name="Share" />
         </div>
-        <section class="panel steps" aria-label="Steps" hidden=move || !shows_steps.get()>
+        <section class="panel steps" aria-label="Steps" hidden=move || !shows_steps.get() || page.scenes.is_pending.get()>
             {steps.then(|| view! { <Steps page /> })}
         </section>
     }

@@ -77,9 +77,9 @@ impl Player {
     }
 
     /// Shows the whole run, and an answer in the place of the verdict.
-    pub fn answer(self, answer: Option<Verdict>) {
+    pub fn answer(self, answer: Verdict) {
         self.show_whole_run();
-        self.now.update(|now| now.answer = answer);
+        self.now.update(|now| now.answer = Some(answer));
     }
 
     fn show(self, after: Option<f64>) {
@@ -94,9 +94,9 @@ impl Player {
         self.go(from);
         self.now.update(|now| (now.is_playing, now.has_played) = (true, true));
         let (scene, started) = (scene.get_untracked(), self.started.get_value());
-        let until = until.min(scene.story.length);
+        let until = until.min(scene.story().length);
         if browser::wants_no_motion() {
-            let beats = &scene.story.beats;
+            let beats = &scene.story().beats;
             let first = beats.iter().rposition(|beat| beat.start() <= from).unwrap_or(0);
             self.show_still(scene, first, until, started);
         } else {
@@ -132,13 +132,13 @@ impl Player {
         if self.started.try_get_value() != Some(started) {
             return;
         }
-        let is_told = scene.story.after(beat) >= until;
+        let is_told = scene.story().after(beat) >= until;
         let beat = match is_told {
             false => beat,
             true if self.repeats.get_untracked() => 0,
             true => return self.show_whole_run(),
         };
-        self.now.update(|now| now.after = Some(scene.story.after(beat)));
+        self.now.update(|now| now.after = Some(scene.story().after(beat)));
         let still = STILL.div_f64(self.speed.get_untracked());
         set_timeout(move || self.show_still(scene, beat + 1, until, started), still);
     }

@@ -21,9 +21,9 @@ pub fn Sentence(page: Page) -> impl IntoView {
     let is_whole = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
     let is_whole = is_whole.iter().any(|key| page.offers(key.name));
     move || match page.is_veiled.get() {
-        true => {
-            EitherOf3::A(view! { <p class="tale">{move || sentence(&page.scene.get().run)}</p> })
-        }
+        true => EitherOf3::A(
+            view! { <p class="tale">{move || (!page.scenes.is_pending.get()).then(|| sentence(&page.scene.get().run))}</p> },
+        ),
         false if is_whole => EitherOf3::B(view! { <Whole page /> }),
         false => EitherOf3::C(view! { <Short page /> }),
     }

@@ -5,12 +5,12 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
+use super::animation::Animation;
+use super::browser;
 use super::clipboard::copy;
 use super::download::{blob, download, png};
 use super::embed::Embed;
-use super::page::{Change, Page};
-use super::{animation, browser};
-use crate::app::lazy::{Chunk, Lazy};
+use super::page::{Change, Page, Panel};
 use crate::link::{Query, View};
 use crate::picture;
 use crate::picture::{Place, Theme, export};
@@ -79,19 +79,19 @@ pub fn Share(page: Page) -> impl IntoView {
         };
         view! { <button class="btn" on:click=take>{name}</button> }
     };
-    let wants_animation = RwSignal::new(false);
-    let is_wanted = Memo::new(move |_| wants_animation.get());
+
+    let is_changing = Signal::derive(move || {
+        page.player.now.get().is_playing || page.panel.get() != Some(Panel::Share)
+    });
     view! {
         <p class="share on-site">
             <input type="text" readonly prop:value=link aria-label="Link to this run" />
             <button class="btn" on:click=move |_| copy(link(), says)>"Copy the link"</button>
         </p>
         // A figure may be far from the site, or without a network.
-        {(page.place == Place::Page).then(|| view! { <Embed shown says /> })}
-        <div class="share" role="group" aria-label="Download">
-            <div on:click=move |_| wants_animation.set(true)>
-                <Lazy page chunk=Chunk::Animation is_wanted html=animation::BUTTON.into() />
-            </div>
+        {(page.place == Place::Page).then(|| view! { <Embed shown is_changing says /> })}
+        <div class="share" role="group" aria-label="Download" inert=page.scenes.is_pending>
+            <div><Animation page /></div>
             {File::ALL.map(button).collect_view()}
         </div>
         <OpenSaved page says />

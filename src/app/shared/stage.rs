@@ -43,7 +43,7 @@ pub fn Stage(page: Page) -> impl IntoView {
     let style = move || format!("--height: {}", page.sight.get().picture.height as i32);
     let class = move || match &page.sight.get().moment {
         Some(moment) if moment.impact > 0.0 && moment.impact < 1.0 => {
-            match page.scene.get().story.beats[moment.beat].kind {
+            match page.scene.get().story().beats[moment.beat].kind {
                 BeatKind::Loss => "stage shaken",
                 _ => "stage nudged",
             }
@@ -51,7 +51,7 @@ pub fn Stage(page: Page) -> impl IntoView {
         _ => "stage",
     };
     view! {
-        <div class=class style=style node_ref=stage>
+        <div class=class aria-busy=move || page.scenes.is_pending.get().then_some("true") style=style node_ref=stage>
             {if cfg!(not(feature = "ssr")) {
                 Either::Left(view! { <Canvas page zoom /> })
             } else {

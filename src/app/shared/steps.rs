@@ -19,7 +19,7 @@ pub fn Steps(page: Page) -> impl IntoView {
     let moments = move || {
         let scene = page.scene.get();
         let moment = |(index, beat): (usize, &Beat)| view! { <Moment page index beat=beat.clone() current /> };
-        scene.story.beats.iter().enumerate().skip(1).map(moment).collect_view()
+        scene.story().beats.iter().enumerate().skip(1).map(moment).collect_view()
     };
     view! {
         <ol class="log story" hidden=shows_all>{moments}</ol>
@@ -42,7 +42,7 @@ fn Moment(page: Page, index: usize, beat: Beat, current: Memo<Option<usize>>) ->
         _ => "",
     };
     let go = move |_| {
-        page.player.go(page.scene.get_untracked().story.after(index));
+        page.player.go(page.scene.get_untracked().story().after(index));
         browser::reveal(".stage");
     };
     view! {

@@ -10,6 +10,9 @@ use super::browser::now;
 /// How long a slice takes, in milliseconds: half a frame, so that the page keeps up.
 const SLICE: f64 = 8.0;
 
+/// How many steps of runs are taken at a time: a fraction of a millisecond's worth.
+pub const STEPS: u64 = 250;
+
 /// A computation that is under way. Dropping it ends it.
 pub struct Slices {
     is_wanted: Rc<Cell<bool>>,

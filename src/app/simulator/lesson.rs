@@ -10,7 +10,7 @@ use crate::text::Button;
 /// The words on the next button at a stop.
 pub fn button(stop: Position) -> Button {
     let [says, how] = stop.next().map_or(["What to remember", ""], |next| next.stop().button);
-    Button { says: says.into(), how: how.into() }
+    Button::new(says, how)
 }
 
 /// Shows the summary in place of the run.

@@ -6,7 +6,7 @@ use crate::app::shared::caption::PlayButton;
 use crate::app::shared::page::Page;
 use crate::app::shared::stage::Stage;
 use crate::link::Query;
-use crate::picture::Place;
+use crate::picture::{Place, Story};
 use crate::text::sentence;
 
 /// A run, told in a sentence and shown in a small picture.
@@ -25,24 +25,17 @@ pub fn Live(
         page.player.show_whole_run();
         page.query.set(run);
         if plays && has_shown.is_some() {
-            page.play(page.scene.get_untracked().story.decisive());
+            page.play(Story::decisive);
         }
     });
     let link = move || ["?", &page.query.get().print()].concat();
-    let says = move || match &page.sight.get().moment {
-        Some(moment) => moment.caption.clone(),
-        None => page.scene.get().verdict.title.clone(),
-    };
-    let is_bad = move || match &page.sight.get().moment {
-        Some(moment) => moment.tells_loss,
-        None => page.scene.get().verdict.is_bad,
-    };
+    let told = move || (!page.scenes.is_pending.get()).then(|| sentence(&page.scene.get().run));
     view! {
-        <p class="told">{move || sentence(&page.scene.get().run)} " " <a href=link>"Show above"</a></p>
+        <p class="told">{told} " " <a href=link>"Show above"</a></p>
         <Stage page />
-        <div class="strip" class:bad=is_bad>
+        <div class="strip" class:bad=move || page.tells_harm()>
             <PlayButton page />
-            <p class="cap" aria-live="polite">{says}</p>
+            <p class="cap" aria-live="polite">{move || page.caption()}</p>
         </div>
     }
 }

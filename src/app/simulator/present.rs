@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::app::shared::page::Page;
-use crate::app::shared::{browser, caption};
+use crate::app::shared::{browser, next};
 use crate::course::Position;
 
 /// Fills the screen, and shows the beginning of the story.
@@ -38,16 +38,21 @@ pub fn forward(page: Page) {
         return;
     }
     let left = page.query.get_untracked();
-    caption::act(page);
+    if !next::act(page, forward) {
+        return;
+    }
     // The lecturer sets the pace.
-    let story = &page.scene.get_untracked().story;
-    let first = page.player.now.get_untracked().after.map(|after| story.told(after) as usize);
-    if let Some(first) = first {
-        page.player.go(story.after(first));
-    }
-    if page.query.get_untracked() != left {
-        page.slides.update_value(|slides| slides.push((left, first.unwrap_or(usize::MAX))));
-    }
+    page.scenes.when_shown(move || {
+        let scene = page.scene.get_untracked();
+        let first =
+            page.player.now.get_untracked().after.map(|after| scene.story().told(after) as usize);
+        if let Some(first) = first {
+            page.player.go(scene.story().after(first));
+        }
+        if page.query.get_untracked() != left {
+            page.slides.update_value(|slides| slides.push((left, first.unwrap_or(usize::MAX))));
+        }
+    });
 }
 
 /// Takes back the last step forward. Before the first one comes the stop before in the lesson.

@@ -3,11 +3,12 @@
 use leptos::prelude::*;
 
 use super::live::Live;
-use crate::analysis::table::{best_check, column, has_usual_lengths, rows, settings};
+use crate::analysis::table::{Classes, best_check, column, has_usual_lengths, rows, settings};
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
+use crate::app::shared::time_slicing::{STEPS, Slices};
 use crate::link::{Params, Query, Scenario};
-use crate::sim::{Outcome, OutcomeClass, Policy, ServiceKind};
+use crate::sim::{OutcomeClass, Policy, ServiceKind};
 use crate::text::{
     capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
 };
@@ -22,6 +23,12 @@ const CHECKS: [(Option<Policy>, &str); 4] = [
 
 /// More services side by side would not fit a phone, so the others get a second table.
 const SERVICES_PER_TABLE: usize = 5;
+
+/// How many steps are simulated before the table is shown. That is enough for a table of usual runs.
+const AT_ONCE: u64 = 100_000;
+
+/// The classes of the runs that are over, in the order of the cells.
+type Found = RwSignal<Vec<OutcomeClass>>;
 
 /// A cell of the table.
 #[derive(Clone, Copy, PartialEq)]
@@ -101,24 +108,44 @@ fn tables(
     check: Option<Policy>,
     shown: RwSignal<Option<Cell>>,
 ) -> impl IntoView + use<> {
-    let mut used = Vec::new();
+    let (found, mut runs) = (Found::default(), Vec::new());
     let tables = ServiceKind::ALL
         .chunks(SERVICES_PER_TABLE)
-        .map(|services| table(services, params, check, shown, &mut used))
+        .map(|services| table(services, params, check, shown, found, &mut runs))
         .collect_view();
-    let key = OutcomeClass::ALL.into_iter().filter(|class| used.contains(class)).map(|class| {
-        view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> }
-    });
-    view! { {tables} <ul class="key">{key.collect_view()}</ul> }
+    simulate(runs, found);
+    let key = move || {
+        let is_used = |class: &OutcomeClass| found.read().contains(class);
+        let entry = |class| view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> };
+        OutcomeClass::ALL.into_iter().filter(is_used).map(entry).collect_view()
+    };
+    view! { {tables} <ul class="key">{key}</ul> }
 }
 
-/// Adds the classes that it shows to `used`.
+/// Fills in how the runs end: short ones at once, and the rest in slices, until the table is replaced.
+fn simulate(runs: Vec<Params>, found: Found) {
+    let mut classes = Classes::new(runs);
+    let is_more = classes.advance(AT_ONCE);
+    found.set(classes.found().into());
+    if is_more {
+        StoredValue::new_local(Slices::of(move || {
+            let is_more = classes.advance(STEPS);
+            if classes.found().len() > found.read_untracked().len() {
+                found.set(classes.found().into());
+            }
+            is_more
+        }));
+    }
+}
+
+/// Adds the runs of its cells to `runs`.
 fn table(
     services: &'static [ServiceKind],
     params: &Params,
     check: Option<Policy>,
     shown: RwSignal<Option<Cell>>,
-    used: &mut Vec<OutcomeClass>,
+    found: Found,
+    runs: &mut Vec<Params>,
 ) -> impl IntoView + use<> {
     let mut field = |cell: Cell| {
         let Cell { service, .. } = cell;
@@ -131,10 +158,13 @@ fn table(
         if settled.params.lease != column.lease {
             return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
         }
-        let class = Outcome::of(settled.setup()).class();
-        used.push(class);
-        let with = if storage == Policy::Any { word.into() } else { format!("with {word}") };
-        let label = format!("{}, {with}: {}", service_name(service), class_name(class));
+        let place = runs.len();
+        runs.push(settled.params);
+        let class = Memo::new(move |_| found.read().get(place).copied().map(class_name));
+        let name = move || class.get().unwrap_or("working it out");
+        let with: String =
+            if storage == Policy::Any { word.into() } else { format!("with {word}") };
+        let label = move || format!("{}, {with}: {}", service_name(service), name());
         let link = ["?", &settled.print()].concat();
         let press = move |event: web_sys::MouseEvent| {
             if browser::is_plain_click(&event) {
@@ -146,8 +176,8 @@ fn table(
         let current = move || (shown.get() == Some(cell)).then_some("true");
         view! {
             <td>
-                <a class=class_name(class) href=link data-id=id aria-label=label aria-current=current on:click=press>
-                    <span>{class_name(class)}</span>
+                <a class=move || class.get().unwrap_or("pending") href=link data-id=id aria-label=label aria-current=current on:click=press>
+                    <span>{class}</span>
                 </a>
             </td>
         }

@@ -83,17 +83,18 @@ pub static LIBRARY: Library = Library {
                 to be twice the outage. With ReleaseOnCancel, the lease needs half a deadline more.",
         },
     ],
-    program: Some(Program {
-        language: Language::Go,
-        file: "main.go",
-        text: include_str!("main.go"),
-        usages: &[
-            Usage { name: "leader", title: "A leader", link: "lease=8&interval=1&deadline=5" },
-            Usage {
-                name: "leader",
-                title: "A leader with ReleaseOnCancel",
-                link: "lease=8&interval=1&deadline=5&shutdown=release",
-            },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Go,
+    file: "main.go",
+    text: include_str!("main.go"),
+    usages: &[
+        Usage { name: "leader", title: "A leader", link: "lease=8&interval=1&deadline=5" },
+        Usage {
+            name: "leader",
+            title: "A leader with ReleaseOnCancel",
+            link: "lease=8&interval=1&deadline=5&shutdown=release",
+        },
+    ],
+});

@@ -64,13 +64,14 @@ pub static LIBRARY: Library = Library {
         text: "Set maxSessionTimeout in zoo.cfg on every server, and restart them. \
                 Otherwise they cut the session short.",
     }],
-    program: Some(Program {
-        language: Language::Java,
-        file: "Main.java",
-        text: include_str!("Main.java"),
-        usages: &[
-            Usage { name: "mutex", title: "InterProcessMutex", link: "lease=9" },
-            Usage { name: "leader", title: "LeaderLatch", link: "workload=leader&lease=9" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Java,
+    file: "Main.java",
+    text: include_str!("Main.java"),
+    usages: &[
+        Usage { name: "mutex", title: "InterProcessMutex", link: "lease=9" },
+        Usage { name: "leader", title: "LeaderLatch", link: "workload=leader&lease=9" },
+    ],
+});

@@ -45,13 +45,14 @@ pub static LIBRARY: Library = Library {
         change: "lease=15",
     }],
     notes: &[],
-    program: Some(Program {
-        language: Language::Go,
-        file: "main.go",
-        text: include_str!("main.go"),
-        usages: &[
-            Usage { name: "mutex", title: "A mutex", link: "lease=5" },
-            Usage { name: "election", title: "An election", link: "workload=leader&lease=5" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Go,
+    file: "main.go",
+    text: include_str!("main.go"),
+    usages: &[
+        Usage { name: "mutex", title: "A mutex", link: "lease=5" },
+        Usage { name: "election", title: "An election", link: "workload=leader&lease=5" },
+    ],
+});

@@ -3,7 +3,7 @@
 //! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
 //! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use super::{Field, Library, LibraryId, Note, Remedy, Topic, Unit};
+use super::{Field, Library, LibraryId, Note, Program, Remedy, Topic, Unit};
 use crate::sim::{ClientRules, ServiceKind, Vigilance};
 
 const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
@@ -50,5 +50,6 @@ pub static LIBRARY: Library = Library {
             text: "Run php artisan schedule:clear-cache. It frees the locks of all tasks.",
         },
     ],
-    program: None,
 };
+
+pub static PROGRAM: Option<Program> = None;

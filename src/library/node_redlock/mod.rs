@@ -74,28 +74,29 @@ pub static LIBRARY: Library = Library {
         },
     ],
     notes: &[],
-    program: Some(Program {
-        language: Language::JavaScript,
-        file: "main.mjs",
-        text: include_str!("main.mjs"),
-        usages: &[
-            Usage { name: "update", title: "acquire() on one server", link: "lease=5&tries=200" },
-            Usage {
-                name: "update",
-                title: "acquire() on five servers",
-                link: "lease=5&tries=200&nodes=5",
-            },
-            Usage {
-                name: "renewing",
-                title: "using() on one server",
-                link: "lease=6&tries=200&renew=on",
-            },
-            Usage {
-                name: "renewing",
-                title: "using() on five servers",
-                link: "lease=6&tries=200&renew=on&nodes=5",
-            },
-            Usage { name: "job", title: "A job on one server", link: "workload=cron&lease=5" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::JavaScript,
+    file: "main.mjs",
+    text: include_str!("main.mjs"),
+    usages: &[
+        Usage { name: "update", title: "acquire() on one server", link: "lease=5&tries=200" },
+        Usage {
+            name: "update",
+            title: "acquire() on five servers",
+            link: "lease=5&tries=200&nodes=5",
+        },
+        Usage {
+            name: "renewing",
+            title: "using() on one server",
+            link: "lease=6&tries=200&renew=on",
+        },
+        Usage {
+            name: "renewing",
+            title: "using() on five servers",
+            link: "lease=6&tries=200&renew=on&nodes=5",
+        },
+        Usage { name: "job", title: "A job on one server", link: "workload=cron&lease=5" },
+    ],
+});

@@ -120,14 +120,15 @@ pub static LIBRARY: Library = Library {
                 new primary, until somebody stops it. Set watchdog.mode to required.",
         },
     ],
-    program: Some(Program {
-        language: Language::Python,
-        file: "patroni.yml",
-        text: include_str!("patroni.yml"),
-        usages: &[Usage {
-            name: "watchdog",
-            title: "A primary",
-            link: "lease=20&interval=3&deadline=8",
-        }],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Python,
+    file: "patroni.yml",
+    text: include_str!("patroni.yml"),
+    usages: &[Usage {
+        name: "watchdog",
+        title: "A primary",
+        link: "lease=20&interval=3&deadline=8",
+    }],
+});

@@ -65,18 +65,15 @@ pub static LIBRARY: Library = Library {
         },
     ],
     notes: &[],
-    program: Some(Program {
-        language: Language::Python,
-        file: "main.py",
-        text: include_str!("main.py"),
-        usages: &[
-            Usage { name: "update", title: "A lock", link: "lease=5" },
-            Usage { name: "renewing", title: "A lock with reacquire()", link: "lease=6&renew=on" },
-            Usage {
-                name: "job",
-                title: "A job with blocking=False",
-                link: "workload=cron&lease=5",
-            },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Python,
+    file: "main.py",
+    text: include_str!("main.py"),
+    usages: &[
+        Usage { name: "update", title: "A lock", link: "lease=5" },
+        Usage { name: "renewing", title: "A lock with reacquire()", link: "lease=6&renew=on" },
+        Usage { name: "job", title: "A job with blocking=False", link: "workload=cron&lease=5" },
+    ],
+});

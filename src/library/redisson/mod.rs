@@ -73,18 +73,15 @@ pub static LIBRARY: Library = Library {
                 more. The model does not count on that.",
         },
     ],
-    program: Some(Program {
-        language: Language::Java,
-        file: "Main.java",
-        text: include_str!("Main.java"),
-        usages: &[
-            Usage { name: "watchdog", title: "lock() with the watchdog", link: "lease=9" },
-            Usage {
-                name: "lease-time",
-                title: "lock() with a lease time",
-                link: "lease=5&renew=off",
-            },
-            Usage { name: "job", title: "A job with tryLock()", link: "workload=cron&lease=9" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Java,
+    file: "Main.java",
+    text: include_str!("Main.java"),
+    usages: &[
+        Usage { name: "watchdog", title: "lock() with the watchdog", link: "lease=9" },
+        Usage { name: "lease-time", title: "lock() with a lease time", link: "lease=5&renew=off" },
+        Usage { name: "job", title: "A job with tryLock()", link: "workload=cron&lease=9" },
+    ],
+});

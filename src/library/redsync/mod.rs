@@ -70,28 +70,29 @@ pub static LIBRARY: Library = Library {
         },
     ],
     notes: &[],
-    program: Some(Program {
-        language: Language::Go,
-        file: "main.go",
-        text: include_str!("main.go"),
-        usages: &[
-            Usage { name: "update", title: "A mutex on one server", link: "lease=5&tries=200" },
-            Usage {
-                name: "update",
-                title: "A mutex on five servers",
-                link: "lease=5&tries=200&nodes=5",
-            },
-            Usage {
-                name: "renewing",
-                title: "Extend() on one server",
-                link: "lease=6&tries=200&renew=on",
-            },
-            Usage {
-                name: "renewing",
-                title: "Extend() on five servers",
-                link: "lease=6&tries=200&renew=on&nodes=5",
-            },
-            Usage { name: "job", title: "A job with TryLock()", link: "workload=cron&lease=5" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Go,
+    file: "main.go",
+    text: include_str!("main.go"),
+    usages: &[
+        Usage { name: "update", title: "A mutex on one server", link: "lease=5&tries=200" },
+        Usage {
+            name: "update",
+            title: "A mutex on five servers",
+            link: "lease=5&tries=200&nodes=5",
+        },
+        Usage {
+            name: "renewing",
+            title: "Extend() on one server",
+            link: "lease=6&tries=200&renew=on",
+        },
+        Usage {
+            name: "renewing",
+            title: "Extend() on five servers",
+            link: "lease=6&tries=200&renew=on&nodes=5",
+        },
+        Usage { name: "job", title: "A job with TryLock()", link: "workload=cron&lease=5" },
+    ],
+});

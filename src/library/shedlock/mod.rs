@@ -81,18 +81,19 @@ pub static LIBRARY: Library = Library {
         },
     ],
     notes: &[],
-    program: Some(Program {
-        language: Language::Java,
-        file: "Main.java",
-        text: include_str!("Main.java"),
-        usages: &[
-            Usage { name: "job", title: "A job", link: "lease=5&dbtime=on" },
-            Usage {
-                name: "keep-alive",
-                title: "A job with KeepAliveLockProvider",
-                link: "lease=30&dbtime=on&renew=on",
-            },
-            Usage { name: "client-clock", title: "A job without usingDbTime()", link: "lease=5" },
-        ],
-    }),
 };
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Java,
+    file: "Main.java",
+    text: include_str!("Main.java"),
+    usages: &[
+        Usage { name: "job", title: "A job", link: "lease=5&dbtime=on" },
+        Usage {
+            name: "keep-alive",
+            title: "A job with KeepAliveLockProvider",
+            link: "lease=30&dbtime=on&renew=on",
+        },
+        Usage { name: "client-clock", title: "A job without usingDbTime()", link: "lease=5" },
+    ],
+});

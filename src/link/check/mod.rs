@@ -234,7 +234,7 @@ impl CheckQuery {
     pub fn workloads(&self) -> Vec<WorkloadKind> {
         let is_usual = |workload: &WorkloadKind| {
             self.lock.library().is_none_or(|library| {
-                let usages = library.program.iter().flat_map(|it| it.usages);
+                let usages = library.program().into_iter().flat_map(|it| it.usages);
                 let mut links = usages.map(|it| it.link).chain([""]);
                 links.any(|link| library.id.with(link).workload == *workload)
             })

@@ -68,7 +68,7 @@ impl Params {
 
     fn usage(&self) -> Option<(&'static Library, &'static Program, &'static Usage)> {
         let library = self.library()?;
-        let program = library.program.as_ref().filter(|_| self.latency + self.jitter <= SLOWEST)?;
+        let program = library.program().filter(|_| self.latency + self.jitter <= SLOWEST)?;
         let usage = program.usages.iter().find(|usage| {
             let (tried, template) =
                 (library.id.with(usage.link), regions(program.text, usage.name));

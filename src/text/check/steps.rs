@@ -262,7 +262,7 @@ fn diff(group: &[Setting], now: &Params, lock: &Params) -> Option<Code> {
             keys.iter().map(|key| Setting::of(key, lock)).filter(|it| it.field.is_some());
         settings.map(|it| format!("{}: {}", it.name(), written(&it, lock))).collect()
     };
-    let label = match (&library.program, lock.snippet()) {
+    let label = match (library.program(), lock.snippet()) {
         (None, _) => format!("Settings by name. We did not run {}", library.name),
         (Some(_), Some(_)) if keys.contains(&&schema::RENEW) => {
             "Settings by name. The whole program below has the code".into()

@@ -5,6 +5,8 @@ mod downtime;
 mod harmless;
 mod harms;
 
+use serde::{Deserialize, Serialize};
+
 use super::phrases::{about, number, owners, seconds};
 use crate::analysis::Run;
 use crate::analysis::diagnosis::{Cause, Diagnosis};
@@ -15,7 +17,7 @@ use crate::sim::{ClientId, Duration, Ending, Property, Time};
 use causes::clauses;
 
 /// The end of a run in a few sentences.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Verdict {
     /// What became of the data.
     pub title: String,

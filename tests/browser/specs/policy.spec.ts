@@ -88,7 +88,7 @@ for (const place of ["./", "v1/"]) {
     expect(links.length).toBeGreaterThan(30);
     for (const link of [`compare=service:${trap}`, `scenario=custom&faults=pause:${trap}`, `ask=search:${trap}`, links.join("&")]) {
       await page.goto(`${place}?${link}`);
-      await expect(page.locator("#simulator canvas").first()).toBeVisible();
+      await expect(page.locator("#simulator:not(.waiting) canvas").first()).toBeVisible();
       const traps = await page.locator("img[src=x], svg[onload], [href^='javascript:'], [onerror]").count();
       expect(traps, link).toBe(0);
       expect(await page.evaluate(() => (window as { hacked?: number }).hacked), link).toBeUndefined();

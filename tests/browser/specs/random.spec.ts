@@ -128,12 +128,12 @@ for (let session = 0; session < SESSIONS; session += 1) {
     expect(longest, "milliseconds of the longest task").toBeLessThan(1_000);
 
     const shown = async () => ({
-      run: await page.locator("#simulator .stage canvas").getAttribute("aria-label"),
+      run: await page.locator("#simulator:not(.waiting) .stage canvas").getAttribute("aria-label"),
       sentence: await page.locator("#simulator .lk > .tale :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
     });
     const before = await shown();
     await page.goto(page.url().includes("?") ? page.url() : "./?lease=5");
-    await expect(page.locator("#simulator .stage canvas")).toBeVisible();
+    await expect(page.locator("#simulator:not(.waiting) .stage canvas")).toBeVisible();
     expect(await shown(), page.url()).toEqual(before);
   });
 }

@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { expect, test, type FrameLocator, type Page } from "@playwright/test";
 import { openHost, openShare, serveFolder } from "../host";
 import { DIST } from "../release";
-import { axe, complaints } from "../simulator";
+import { axe, complaints, open } from "../simulator";
 
 const TRAP = `"></title></noscript><script>top.hacked = 1</script><!--picture-->`;
 
@@ -23,7 +23,8 @@ test("one file asks, plays and can be changed from a disk, without any request",
   const saved = await context.newPage();
   const heard = complaints(saved);
   const requests: string[] = [];
-  saved.on("request", (it) => requests.push(it.url()));
+  // The script of its worker is in the file.
+  saved.on("request", (it) => it.url().startsWith("blob:") || requests.push(it.url()));
   await saved.goto(file);
   await expect(saved).toHaveTitle(TRAP);
   await saved.getByRole("button", { name: "A’s data", exact: true }).click();
@@ -71,11 +72,12 @@ test("the exercises are one file, for a disk and for a sandbox", async ({ page, 
   expect(heard).toEqual([]);
 });
 
-test("the story is saved as a GIF, whose encoder loads only then", async ({ page }) => {
+test("the story is saved as a GIF, whose encoder loads only with Share", async ({ page }) => {
   test.slow();
-  const loaded = () => page.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => name.includes("animation")));
-  await openShare(page, "pause=9");
+  const loaded = () => page.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => name.includes("split_share")));
+  await open(page, "pause=9");
   expect(await loaded()).toBe(false);
+  await openShare(page, "pause=9");
   const file = await save(page, "Story (GIF)");
   expect(await loaded()).toBe(true);
   await page.goto(file);

@@ -121,7 +121,9 @@ async function five(page: Page, site: string, runs: string[], policy = ""): Prom
 for (const policy of ["", "sandbox allow-scripts"]) {
   test(`five unusual figures download the program once${policy && ", also in a sandbox"}`, async ({ page, baseURL }) => {
     const responses = await five(page, baseURL!, [1, 2, 3, 4, 5].map((pause) => `pause=${pause}`), policy);
-    expect(responses.map((it) => it.url())).toEqual([expect.stringContaining("embed.js"), expect.stringMatching(PROGRAM)]);
+    const wanted = [/embed\.js/, PROGRAM, /split_advice\.js/].map((it) => expect.stringMatching(it));
+    for (let nth = 0; nth < 5; nth++) await expect(new Figure(page, `lock-simulator >> nth=${nth}`).inside.locator(".act")).not.toContainText("working it out");
+    await expect.poll(() => responses.map((it) => it.url())).toEqual(wanted);
   });
 }
 
@@ -139,7 +141,8 @@ for (const [run, freedom] of [["", "everything"], ["service=zookeeper&scenario=c
     await openHost(page, baseURL!, snippet);
     const figure = new Figure(page);
     await figure.started();
-    await page.waitForLoadState("networkidle");
+    await expect(figure.inside.locator("canvas")).toBeVisible();
+    await expect(figure.inside.locator(".act")).not.toContainText("working it out");
     for (const width of [376, 650, 700, 1100]) {
       await page.setViewportSize({ width, height: 900 });
       await figure.fits();

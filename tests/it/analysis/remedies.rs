@@ -9,7 +9,7 @@ use crate::support::{linked, run, seconds};
 pub fn remedy(link: &str) -> Option<Params> {
     match next_step(&Run::of(linked(link).params)) {
         NextStep::Remedy(_, _, params) => Some(params),
-        NextStep::Begin(..) | NextStep::Grow | NextStep::Unveil => None,
+        NextStep::Begin(..) | NextStep::Grow => None,
     }
 }
 

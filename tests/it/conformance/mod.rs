@@ -59,7 +59,7 @@ fn no_program_has_changed_since_its_cases_were_run() {
 fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_that_the_check_prints()
  {
     let record = cases();
-    for library in Library::all().filter(|it| it.program.is_some()) {
+    for library in Library::all().filter(|it| it.program().is_some()) {
         let planned = plan::of_advice(library).expect(library.name);
         let [old, advised] =
             planned.map(|case| record.iter().find(|it| it.is_same(&case)).expect(HOW_TO_MEND));

@@ -8,7 +8,7 @@ use lock_simulator::picture::{
 };
 
 use crate::picture::layout::flaw;
-use crate::support::{any_setups, link, linked, sample};
+use crate::support::{any_setups, link, linked, sample, sweep};
 
 fn words(link: &str, width: f64, form: Form) -> Vec<String> {
     let shapes = draw(&Run::of(linked(link).params), &View::still(width, form)).shapes;
@@ -75,14 +75,7 @@ fn the_runs_of_a_chapter_have_one_scale_and_no_flaw_on_it() {
                 scenes.iter().map(|it| it.axis_with(&chapter.runs(), width)).collect();
             for (scene, axis) in scenes.iter().zip(&axes) {
                 assert_eq!(*axis, axes[0], "{}", chapter.id);
-                let shown = Shown {
-                    width,
-                    axis,
-                    moment: None,
-                    has_handles: true,
-                    held: None,
-                    difference: None,
-                };
+                let shown = Shown { has_handles: true, ..Shown::at_rest(width, axis) };
                 assert_eq!(flaw(&scene.picture(shown), true), None, "{}, {width} px", chapter.id);
             }
         }
@@ -151,7 +144,7 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
 
 #[test]
 fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
-    for params in sample(any_setups()).take(1_000) {
+    for params in sample(any_setups()).take(sweep::inputs(1_000)) {
         let run = Run::of(params);
         // Without latency, reads and writes share an instant.
         for read in run.reads.iter().filter(|_| !params.latency.is_zero()) {
@@ -168,7 +161,7 @@ fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
 
 #[test]
 fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
-    for params in sample(any_setups()).take(300) {
+    for params in sample(any_setups()).take(sweep::inputs(300)) {
         let run = Run::of(params);
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Form::Wide));
         for &subject in Subject::ALL {

@@ -1,20 +1,24 @@
 //! What a run shows behind the veil.
 
 use lock_simulator::analysis::Run;
-use lock_simulator::link::{Params, Query};
-use lock_simulator::picture::Scene;
+use lock_simulator::link::{Params, Query, View};
+use lock_simulator::picture::{Place, Scene};
 use lock_simulator::sim::{Duration, EventKind, Time};
-use lock_simulator::text::{button, log_text, sentence};
+use lock_simulator::text::{log_text, sentence};
 
 use crate::picture::layout::flaw;
-use crate::support::{A, any_setups, link, millis, sample};
+use crate::support::{A, any_setups, link, millis, sample, sweep};
+
+fn veiled(params: Params) -> Scene {
+    Scene::of(&Query { params, view: View { veil: true, ..Query::default().view } }, Place::Page)
+}
 
 /// All that a page makes of a veiled run.
 fn shown(params: Params) -> String {
-    let scene = Scene::veiled(params);
+    let scene = veiled(params);
     let pictures = [358.0, 1_080.0].map(|width| scene.still(width));
-    let words = (sentence(&scene.run), log_text(&scene.run), scene.spoken(), button(&scene.next));
-    format!("{pictures:?} {words:?} {:?} {:?}", scene.verdict, scene.story)
+    let words = (sentence(&scene.run), log_text(&scene.run), scene.spoken());
+    format!("{pictures:?} {words:?} {:?} {:?}", scene.verdict, scene.story())
 }
 
 /// What A's program does and hears, each with the time for which it has run by then. Its timers and
@@ -78,7 +82,7 @@ fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
 #[test]
 fn two_runs_in_which_a_hears_the_same_show_the_same() {
     let mut telling = 0;
-    for params in sample(any_setups()).take(3_000) {
+    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
         let run = Run::of(params);
         let others = [
             Params { pause: millis(300), ..params },
@@ -99,13 +103,13 @@ fn two_runs_in_which_a_hears_the_same_show_the_same() {
             telling += usize::from(run.losers().is_empty() != other.losers().is_empty());
         }
     }
-    assert!(telling > 30, "only {telling} pairs of a safe run and a fatal one");
+    assert!(telling > sweep::hits(30), "only {telling} pairs of a safe run and a fatal one");
 }
 
 #[test]
 fn any_run_can_be_veiled_and_then_has_no_flaw_and_no_word_of_a_freeze_or_a_loss() {
-    for params in sample(any_setups()).take(1_000) {
-        let scene = Scene::veiled(params);
+    for params in sample(any_setups()).take(sweep::inputs(1_000)) {
+        let scene = veiled(params);
         for width in [288.0, 358.0, 1_080.0] {
             assert_eq!(flaw(&scene.still(width), true), None, "{}", link(&params));
         }

@@ -29,7 +29,7 @@ fn each_entry_is_in_its_place_and_names_only_keys_of_links() {
 fn each_usage_prints_its_own_code_with_all_values_and_nothing_of_the_harness() {
     let mut all = Vec::new();
     for library in Library::all() {
-        for usage in library.program.iter().flat_map(|program| program.usages) {
+        for usage in library.program().into_iter().flat_map(|program| program.usages) {
             let params = with(library, &[usage.link]);
             let snippet = params.snippet().expect(usage.title);
             assert_eq!(snippet.usage.link, usage.link);

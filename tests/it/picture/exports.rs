@@ -148,7 +148,7 @@ proptest! {
     ) {
         let query = Query { params: given, view: Query::default().view };
         let href = address(&query);
-        let poster = picture::poster(&picture::Scene::new(given, None), &href);
+        let poster = picture::poster(&picture::Scene::new(given), &href);
         let svg = picture::file(&poster, picture::Theme::Light);
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
         prop_assert!(export::log(&query, &href).starts_with(&href));

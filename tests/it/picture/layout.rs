@@ -1,6 +1,6 @@
 //! Picture and story over random runs.
 
-use crate::support::{custom_setups, long_setups, sample, setups, workload_setups};
+use crate::support::{custom_setups, long_setups, sample, setups, sweep, workload_setups};
 use lock_simulator::analysis::next_step::{Benefit, NextStep};
 use lock_simulator::analysis::{Run, explain, next_step};
 use lock_simulator::link::check::Guards;
@@ -175,7 +175,7 @@ fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
         let mut runner = TestRunner::new_with_rng(Config::default(), random);
         let strategy = any_setups();
         let mut flaws = Vec::new();
-        for _ in 0..RUNS / threads {
+        for _ in 0..sweep::inputs(RUNS) / threads {
             let params = strategy.new_tree(&mut runner).expect("there is a setup").current();
             let run = Run::of(params);
             let story = Story::new(&run);
@@ -191,7 +191,7 @@ fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
         threads.into_iter().flat_map(|thread| thread.join().expect("it ends")).collect()
     });
     let some = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
-    assert!(flaws.is_empty(), "{} of {RUNS} runs:\n{some}", flaws.len());
+    assert!(flaws.is_empty(), "{} runs:\n{some}", flaws.len());
 }
 
 /// How many random pairs of runs are looked at.
@@ -204,13 +204,14 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
     let strategy = any_setups();
     let mut any = || strategy.new_tree(&mut runner).expect("there is a setup").current();
     let mut flaws = Vec::new();
-    for pair in 0..PAIRS {
+    for pair in 0..sweep::inputs(PAIRS) {
         let upper = any();
         // In every other pair, only the check differs.
         let params = upper;
         let same = Params { storage: Policy::Conditional, ..params }.checked();
         let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any() };
-        let scene = Scene { other: Some(Run::of(lower)), ..Scene::new(upper, None) };
+        let mut scene = Scene::new(upper);
+        scene.other = Some(Run::of(lower));
         for width in [1_080.0, 820.0, 358.0, 288.0] {
             if let Some(flaw) = flaw(&scene.still(width), true) {
                 flaws.push(format!("{width} px: {flaw}\n  ?{}\n  ?{}", link(&upper), link(&lower)));
@@ -227,7 +228,7 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
     let mut runner = TestRunner::new_with_rng(Config::default(), random);
     let strategy = any_setups();
     let mut saved = 0;
-    for _ in 0..2_000 {
+    for _ in 0..sweep::inputs(2_000) {
         let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
         if let NextStep::Remedy(benefit, _, params) = next_step(&run) {
             let cured = Run::of(params.checked().expect("it can be run"));
@@ -245,12 +246,12 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
             saved += 1;
         }
     }
-    assert!(saved > 100, "{saved}");
+    assert!(saved > sweep::hits(100), "{saved}");
 }
 
 #[test]
 fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
-    for params in sample(long_setups()).take(60) {
+    for params in sample(long_setups()).take(sweep::inputs(60)) {
         let (run, link) = (Run::of(params), link(&params));
         let story = Story::new(&run);
         assert_eq!(

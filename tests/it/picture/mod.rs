@@ -3,3 +3,4 @@
 mod embedding;
 mod exports;
 pub mod layout;
+mod scenes;

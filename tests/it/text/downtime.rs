@@ -2,9 +2,9 @@
 
 use lock_simulator::analysis::explain;
 use lock_simulator::analysis::explanation::Holdup;
-use lock_simulator::sim::{Duration, WhatIf, WorkloadKind};
+use lock_simulator::sim::{Budget, Duration, WhatIf, WorkloadKind};
 
-use crate::support::{link, linked, run, said, sample, workload_setups};
+use crate::support::{link, linked, run, said, sample, sweep, workload_setups};
 
 #[test]
 fn the_verdict_names_each_rule_that_kept_the_next_client_waiting() {
@@ -105,7 +105,7 @@ fn giving_up_is_called_the_price_of_safety_only_where_holding_on_is_not_safe() {
 fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
     for trace in sample(workload_setups())
         .filter(|it| it.workload == WorkloadKind::Leader)
-        .take(500)
+        .take(sweep::inputs(500))
         .map(run)
     {
         let (said, link) = (said(&trace), link(&trace.params));
@@ -120,9 +120,9 @@ fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
         ];
         assert!(!has_gap || words.iter().any(|it| said.contains(it)), "{link}: {said}");
         if said.contains("price of safety") {
-            let holding_on = WhatIf::HoldOn
-                .world(trace.setup)
-                .map(|it| it.outcome_at(trace.end + Duration::from_secs(600)));
+            let holding_on = WhatIf::HoldOn.world(trace.setup).map(|it| {
+                it.outcome_at(trace.end + Duration::from_secs(600), &Budget::unlimited())
+            });
             assert!(
                 holding_on.is_some_and(|it| it.is_unsafe()) && !trace.outcome.is_unsafe(),
                 "{link}"

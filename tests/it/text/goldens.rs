@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 fn as_text(trace: &Played) -> String {
     let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
-    text += &Scene::new(trace.params, None).spoken();
+    text += &Scene::new(trace.params).spoken();
     text += &format!("\n\n{}\n", log_text(&trace.sorted()));
     for event in &trace.events {
         let actor = actor_name(event.actor, &trace.params.setup());

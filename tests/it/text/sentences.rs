@@ -75,7 +75,7 @@ fn the_log_says_what_a_client_does_when_its_lease_is_over() {
 
 #[test]
 fn the_picture_in_words_tells_what_happened_to_whom() {
-    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").params, None);
+    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").params);
     let told = scene.spoken();
     for part in ["A gets", "clock", "A’s data is lost"] {
         assert!(told.contains(part), "{told}");
@@ -85,7 +85,7 @@ fn the_picture_in_words_tells_what_happened_to_whom() {
 #[test]
 fn the_picture_is_told_in_a_bounded_number_of_words() {
     let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
-    let told = Scene::new(trace(long).params, None).spoken();
+    let told = Scene::new(trace(long).params).spoken();
     assert!(told.len() < 5_000, "{} bytes", told.len());
 }
 

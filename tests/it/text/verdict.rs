@@ -8,7 +8,9 @@ use lock_simulator::sim::{
 };
 use lock_simulator::text::{button, log_text, sentence};
 
-use crate::support::{Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of};
+use crate::support::{
+    Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of, sweep,
+};
 
 #[test]
 fn the_verdict_says_what_went_wrong_and_why() {
@@ -55,14 +57,14 @@ fn the_verdict_says_what_went_wrong_and_why() {
 
 #[test]
 fn a_version_check_leaves_nothing_to_luck() {
-    let says = |query| Scene::new(linked(query).params, None).verdict.title;
+    let says = |query| Scene::new(linked(query).params).verdict.title;
     let late = "service=redis&storage=conditional&lease=10&pause=4&work=12";
     assert_eq!(says(late), "A’s data is safe.");
     assert_eq!(says("pause=4.95"), "Nothing is lost, by luck.");
     assert_eq!(says("pause=4.95&storage=conditional"), "Nothing is lost.");
     // Both have the lock at once, and B reads only after A has saved.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let why = Scene::new(linked(both).params, None).verdict.reason;
+    let why = Scene::new(linked(both).params).verdict.reason;
     assert!(why.starts_with("The check of versions protects the data. "), "{why}");
 }
 
@@ -269,7 +271,7 @@ fn a_comma_is_a_decimal_point_unless_it_could_separate_thousands() {
 
 #[test]
 fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
-    for params in sample(any_setups()).take(3_000) {
+    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
         let trace = run(params);
         let (said, outcome) = (said(&trace), &trace.outcome);
         let claim = |words: &str, is_true: bool| {

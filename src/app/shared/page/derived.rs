@@ -6,8 +6,9 @@ use leptos::prelude::*;
 
 use super::Panel;
 use crate::analysis::Run;
+use crate::app::shared::requests::FollowUpTo;
 use crate::course::Position;
-use crate::link::{Inquiry, Query};
+use crate::link::{Controls, Inquiry, Query};
 use crate::picture::{Place, Scene};
 
 /// A memo that tells all who use it whenever it was computed anew, without comparing the values.
@@ -25,27 +26,6 @@ pub fn first_panel(query: &Query) -> Option<Panel> {
     }
 }
 
-/// The scene of a link. It is made anew only if a run changes.
-pub fn scene(query: Signal<Query>, place: Memo<Place>) -> Memo<Arc<Scene>> {
-    let runs = Memo::new(move |_| {
-        let query = query.get();
-        // The other run could give the answer to a question away.
-        let other = query.other().filter(|_| query.view.quiz.is_none());
-        (query.params.settled(), other.map(|other| other.params.settled()), query.view.is_veiled())
-    });
-    derived(move |before| {
-        let ((params, other, is_veiled), place) = (runs.get(), place.get());
-        match is_veiled {
-            true => Scene { place, ..Scene::veiled(params) },
-            false => Scene {
-                other: other.map(Run::of),
-                place,
-                ..Scene::new(params, before.map(Arc::as_ref))
-            },
-        }
-    })
-}
-
 /// The runs whose scale the picture shares: those of its chapter, or the run before the reader
 /// changed a length. So a shorter freeze looks shorter.
 pub fn peers(scene: Memo<Arc<Scene>>, stop: Memo<Option<Position>>) -> Memo<Arc<Vec<Run>>> {
@@ -58,4 +38,21 @@ pub fn peers(scene: Memo<Arc<Scene>>, stop: Memo<Option<Position>>) -> Memo<Arc<
             before.into_iter().flat_map(|runs| runs.iter()).find(|it| scene.keeps_scale_of(it));
         vec![kept.unwrap_or(&scene.run).clone()]
     })
+}
+
+/// The run whose follow-up a page needs: for its next button, or while an end is pulled.
+pub fn wanted_follow_up(
+    query: &Query,
+    place: Place,
+    is_stop: bool,
+    is_held: bool,
+) -> Option<FollowUpTo> {
+    let has_button =
+        place != Place::Beside && query.view.exercise == 0 && !is_stop && !is_fixed(query, place);
+    ((has_button || is_held) && !query.view.is_veiled()).then(|| FollowUpTo(query.params.settled()))
+}
+
+/// Whether the author of a figure lets readers change nothing.
+pub fn is_fixed(query: &Query, place: Place) -> bool {
+    place == Place::Embedded && query.view.controls == Controls::NONE
 }
