@@ -16,6 +16,7 @@ mod packages;
 mod release;
 mod site;
 mod split;
+mod stamp;
 mod step;
 mod tools;
 mod version;

@@ -1,23 +1,74 @@
 //! Building the site and serving it, both with Trunk.
 
-use std::env;
+use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
+use std::{env, thread};
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, anyhow};
 use xshell::{Cmd, Shell, cmd};
 
+use crate::stamp::Stamp;
 use crate::step::step;
 use crate::{address, release, split, tools};
 
 /// The ports that `serve` tries when it is not told one.
 const PORTS: std::ops::Range<u16> = 8080..8180;
 
+/// What the programs are compiled from.
+const SOURCES: [&str; 6] = [".cargo", "Cargo.lock", "Cargo.toml", "askama.toml", "assets", "src"];
+
+/// What else the site is made from.
+const SITE_SOURCES: [&str; 6] =
+    ["LICENSE-APACHE", "LICENSE-MIT", "Trunk.toml", "index.html", "style", "xtask"];
+
+/// How the names of the variables begin that change what Cargo, Trunk or `xtask/pack.mjs` make.
+const VARIABLES: [&str; 4] = ["CARGO_PROFILE_", "TRUNK_", "NPM_PACKAGE", "GITHUB_REPOSITORY"];
+
+/// Where the static figures wait to be packed.
+const STILLS: &str = "target/stills";
+
 /// Builds the site into `dist/`, such that it works below any path.
 pub fn build(sh: &Shell) -> Result<()> {
     // These come first, so that they fail before the long build and not after it.
     let address = address::given()?;
     tools::require_npm_packages(sh, "xtask")?;
+    let counts = |name: &OsString| {
+        VARIABLES.iter().any(|it| name.as_encoded_bytes().starts_with(it.as_bytes()))
+    };
+    let variables: BTreeMap<_, _> = env::vars_os().filter(|(name, _)| counts(name)).collect();
+    let settings = format!("{address:?} {variables:?}");
+    let is_new = stamp(sh, "dist", &[SOURCES, SITE_SOURCES].concat(), &settings)?.renew(|| {
+        // Most of the time, the compiler keeps only one core busy with the program.
+        thread::scope(|scope| {
+            let other = sh.clone();
+            let stills = scope.spawn(move || stills(&other));
+            program(sh)
+                .and(stills.join().map_err(|_| anyhow!("the thread for the figures panicked"))?)
+        })?;
+        pack(sh, address.as_deref())?;
+        release::finish(sh, address.as_deref())
+    })?;
+    if !is_new {
+        println!("==> dist/ is up to date");
+    }
+    Ok(())
+}
+
+/// The stamp of a step that fills a folder.
+fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<Stamp> {
+    let root = sh.current_dir();
+    Ok(Stamp {
+        file: root.join("target/stamps").join(folder),
+        settings: cmd!(sh, "rustc --version").quiet().read()? + settings,
+        inputs: inputs.iter().map(|it| root.join(it)).collect(),
+        output: root.join(folder),
+    })
+}
+
+/// Writes the pages and their program into `dist/`.
+fn program(sh: &Shell) -> Result<()> {
     let trunk = trunk(sh, "build")?;
     step("Building the site into dist/", || {
         Ok(trunk
@@ -26,18 +77,24 @@ pub fn build(sh: &Shell) -> Result<()> {
             .env("CARGO_ENCODED_RUSTFLAGS", split::RUSTFLAGS)
             .run()?)
     })?;
-    step("Splitting the program into chunks", || split::split(sh, &wasm_bindgen(sh)?))?;
-    pack(sh, address.as_deref())?;
-    release::finish(sh, address.as_deref())
+    step("Splitting the program into chunks", || split::split(sh, &wasm_bindgen(sh)?))
+}
+
+/// Writes the static figures.
+fn stills(sh: &Shell) -> Result<()> {
+    let write = || {
+        sh.remove_path(STILLS)?;
+        codegen(sh, &["--presets", STILLS])
+    };
+    stamp(sh, STILLS, &SOURCES, "")?.renew(write).map(drop)
 }
 
 /// Writes the figures into `dist/v1`, and the npm package beside them.
 fn pack(sh: &Shell, address: Option<&str>) -> Result<()> {
-    let (stills, package) = ("target/pack/stills", "target/pack/npm");
+    let package = "target/pack/npm";
     sh.remove_path("target/pack")?;
-    codegen(sh, &["--presets", stills])?;
     step("Packing the figure", || {
-        cmd!(sh, "node xtask/pack.mjs dist {stills} {package}")
+        cmd!(sh, "node xtask/pack.mjs dist {STILLS} {package}")
             .env("SITE_ADDRESS", address.unwrap_or_default())
             .run()?;
         let npm = which::which("npm")?;
