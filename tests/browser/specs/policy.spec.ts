@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { expect, test, type Page } from "@playwright/test";
+import { expect, test, type Page, type Request } from "@playwright/test";
 import { serveFolder } from "../host";
 import { DIST } from "../release";
 import { complaints, open, says } from "../simulator";
@@ -40,6 +40,21 @@ async function watch(page: Page): Promise<string[]> {
   return heard;
 }
 
+/**
+ * Opens a page, and waits until nothing has been fetched for half a second. Playwright's own wait can
+ * take for ever, since it sometimes misses the end of a worker's script from a `blob:`.
+ */
+async function visit(page: Page, address: string) {
+  const pending = new Set<Request>();
+  let last = Date.now();
+  const begin = (request: Request) => request.url().startsWith("blob:") || pending.add(request);
+  const end = (request: Request) => pending.delete(request) && (last = Date.now());
+  page.on("request", begin).on("requestfinished", end).on("requestfailed", end);
+  await page.goto(address);
+  await expect.poll(() => pending.size === 0 && Date.now() - last > 500, { timeout: 30_000 }).toBe(true);
+  page.off("request", begin).off("requestfinished", end).off("requestfailed", end);
+}
+
 test("nothing that a reader does is against the policy, and no request leaves the site or fails", async ({ page, context, baseURL }) => {
   test.slow();
   const heard = await watch(page);
@@ -54,7 +69,7 @@ test("nothing that a reader does is against the policy, and no request leaves th
   for (const summary of await page.locator("summary.ask, .ask > summary").all()) await summary.click();
   await page.getByRole("button", { name: "Play the story" }).first().click();
   for (const name of ["incidents.html", "embedding.html", "conformance.html", "404.html", "index.html"]) {
-    await page.goto(name, { waitUntil: "networkidle" });
+    await visit(page, name);
     await expect(page.getByRole("heading").first()).toBeVisible();
   }
   expect(heard).toEqual([]);
