@@ -467,23 +467,28 @@ test("the run can be put into another page, and looks there as in the preview", 
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
 });
 
-test("published links work without complaints, with their comparison and their moment", async ({ page }) => {
-  test.slow();
-  const source = await readFile(new URL("../../it/link/versions.rs", import.meta.url), "utf8");
-  const links = [...source.slice(0, source.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
-  expect(links.length).toBeGreaterThan(20);
-  for (const link of links) {
-    if (link.includes("ask=lease")) {
-      await page.goto(`./?${link}`);
-      await expect(page.locator("#answer h2"), link).toBeVisible();
+const VERSIONS = await readFile(new URL("../../it/link/versions.rs", import.meta.url), "utf8");
+const PUBLISHED = [...VERSIONS.slice(0, VERSIONS.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
+
+// In parts, so that none comes near its time limit on a busy machine.
+const PARTS = 4;
+for (let part = 0; part < PARTS; part++) {
+  test(`published links work without complaints, with their comparison and their moment: part ${part + 1}`, async ({ page }) => {
+    test.slow();
+    expect(PUBLISHED.length).toBeGreaterThan(20);
+    for (const link of PUBLISHED.filter((_, at) => at % PARTS === part)) {
+      if (link.includes("ask=lease")) {
+        await page.goto(`./?${link}`);
+        await expect(page.locator("#answer h2"), link).toBeVisible();
+        await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
+        continue;
+      }
+      await open(page, link);
+      await expect(says(page), link).not.toBeEmpty();
       await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
-      continue;
+      const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
+      if (compare) await expect(page.getByRole("button", { name: "Compare" }), link).toHaveAttribute("aria-expanded", "true");
+      if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
     }
-    await open(page, link);
-    await expect(says(page), link).not.toBeEmpty();
-    await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
-    const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
-    if (compare) await expect(page.getByRole("button", { name: "Compare" }), link).toHaveAttribute("aria-expanded", "true");
-    if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
-  }
-});
+  });
+}

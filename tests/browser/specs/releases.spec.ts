@@ -43,6 +43,8 @@ test("a browser with the old service worker gets the new site, and loses worker 
   await open(page, "pause=3");
   await expect(page).not.toHaveTitle("The old release");
   await expect(says(page)).toHaveText("Nothing is lost.");
+  // The old service worker stays for as long as it has requests, and those for the advice come last.
+  await expect(page.getByRole("button", { name: "How long may A freeze?" })).toBeVisible();
   // A browser looks for a new worker some time after a visit. The test does not wait for that.
   await page.evaluate(async () => void (await (await navigator.serviceWorker.getRegistration())?.update()));
   await expect.poll(left).toEqual([0, 0]);
