@@ -15,7 +15,6 @@ use web_sys::HtmlElement;
 use super::check::CheckPage;
 use super::check::requests::{AnswerTo, PlotOf};
 use super::course::Course;
-
 use super::shared::browser;
 use super::shared::compare::Compare;
 use super::shared::faults::Faults;
@@ -25,7 +24,6 @@ use super::shared::page::Page;
 use super::shared::requests::{FollowUpTo, VerdictOn};
 use super::shared::share::Share;
 use super::shared::worker::{Request, json};
-
 use super::simulator::service_table::ServiceTable;
 
 #[cfg(feature = "split")]

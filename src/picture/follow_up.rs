@@ -62,7 +62,9 @@ fn has_losses(run: &Run) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::picture::Scene;
     use crate::sim::Time;
+    use crate::text::shortest_loss;
 
     fn follow_up(link: &str) -> FollowUp {
         FollowUp::of(&Run::of(Query::parse(link).0.params))
@@ -78,5 +80,12 @@ mod tests {
         let FollowUp { action, losses, .. } = follow_up("pause=3");
         let first = losses[0].from.since(Time::ZERO).round_up(Duration::from_millis(100));
         assert_eq!((action, first), (Action::Grow, Duration::from_secs(5)));
+    }
+
+    #[test]
+    fn the_answer_to_how_long_a_may_freeze_is_a_length() {
+        let limit = follow_up("pause=3").losses[0].from.since(Time::ZERO);
+        let answer = shortest_loss(limit, &Scene::new(Query::default().params).verdict);
+        assert_eq!(answer.title.replace('\u{a0}', " "), "Less than 5 s.");
     }
 }

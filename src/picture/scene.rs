@@ -28,7 +28,6 @@ pub struct Scene {
     story: OnceLock<Story>,
     /// What became of the data.
     pub verdict: Verdict,
-
     /// The run that it is compared with.
     pub other: Option<Run>,
     /// Where it is shown.
@@ -204,7 +203,7 @@ impl Scene {
 
     /// The picture on a page, at a moment of the story or at rest.
     pub fn picture(&self, shown: Shown) -> Picture {
-        let losses = self.losses_at(shown.losses, shown.held);
+        let losses = shown.held.map(|held| self.losses_at(shown.losses, held)).unwrap_or_default();
         let view = View {
             other: self.other.as_ref(),
             difference: shown.difference.filter(|_| self.other.is_some()),
@@ -242,8 +241,8 @@ impl Scene {
     }
 
     /// The moments of the run at which data is lost if the fault ends there.
-    fn losses_at(&self, losses: &[Interval], held: Option<&Held>) -> Vec<Interval> {
-        let pulled = held.map(|held| held.handle).filter(Handle::is_fault);
+    fn losses_at(&self, losses: &[Interval], held: &Held) -> Vec<Interval> {
+        let pulled = Some(held.handle).filter(Handle::is_fault);
         let fault = pulled.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
         let Some(begin) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
             return Vec::new();

@@ -13,7 +13,7 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// So many steps. A browser takes about two million in a second.
+    /// So many steps.
     pub fn of(steps: u64) -> Budget {
         Budget { steps: Cell::new(steps) }
     }

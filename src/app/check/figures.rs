@@ -6,7 +6,6 @@ use leptos::prelude::*;
 use super::AT_WORK;
 use super::requests::PlotOf;
 use crate::analysis::Run;
-
 use crate::app::shared::browser;
 use crate::app::shared::canvas::{paint, theme};
 use crate::app::shared::worker::Replies;

@@ -13,7 +13,6 @@ use leptos::prelude::*;
 use super::shared::browser;
 use super::shared::worker::Replies;
 use crate::link::check::CheckQuery;
-
 use crate::text::check::form::{Form, Missing};
 use answer::{Causes, Explained};
 use fields::Fields;

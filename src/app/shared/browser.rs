@@ -26,7 +26,7 @@ pub fn link() -> String {
 /// Puts a query into the address, as a new step of the history or in the place of the last one.
 pub fn set_address(query: &str, is_step: bool) {
     // The query would be added to the site's address, and not to that of this document.
-    if let Ok(Some(_)) = document().query_selector("base") {
+    if find("base").is_some() {
         return;
     }
     let url = if query.is_empty() {
@@ -98,7 +98,7 @@ pub fn stage() -> Option<Element> {
 
 /// Scrolls to an element, if it is out of sight.
 pub fn reveal(selector: &str) {
-    if let Ok(Some(element)) = document().query_selector(selector) {
+    if let Some(element) = find(selector) {
         let options = web_sys::ScrollIntoViewOptions::new();
         options.set_block(web_sys::ScrollLogicalPosition::Nearest);
         element.scroll_into_view_with_scroll_into_view_options(&options);
@@ -107,7 +107,7 @@ pub fn reveal(selector: &str) {
 
 /// Moves the focus to an element, and scrolls to it.
 pub fn focus(selector: &str) {
-    if let Ok(Some(element)) = document().query_selector(selector) {
+    if let Some(element) = find(selector) {
         let _ = element.unchecked_into::<web_sys::HtmlElement>().focus();
     }
 }
@@ -126,7 +126,7 @@ pub fn reveal_panel() {
     /// How much of a panel has to be seen, in pixels.
     const LEAST: f64 = 200.0;
     let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
-    if let Ok(Some(toolbar)) = document().query_selector(".quiet")
+    if let Some(toolbar) = find(".quiet")
         && toolbar.get_bounding_client_rect().bottom() + LEAST > height
         && let Some(stage) = stage()
     {
@@ -139,7 +139,7 @@ pub fn chosen(name: &str) -> Option<String> {
     if cfg!(feature = "ssr") {
         return None;
     }
-    let list = document().query_selector(&format!("select[name={name}]")).ok()??;
+    let list = find(&format!("select[name={name}]"))?;
     list.dyn_into::<web_sys::HtmlSelectElement>().ok().map(|list| list.value())
 }
 

@@ -8,7 +8,6 @@ use super::browser;
 use super::next::Next;
 use super::page::Page;
 use crate::analysis::quiz::Answer;
-
 use crate::link::View;
 use crate::picture::{Place, Question};
 use crate::sim::Time;

@@ -22,7 +22,7 @@ use crate::link::presets::{Pick, Picker};
 use crate::link::{Chain, Params, Query, Quiz, Subject, View};
 use crate::picture::{Held, Picture, Place, Playhead, Question, Scene, Shown, Story, TimeAxis};
 use crate::sim::{Duration, Time};
-use crate::text::{Verdict, why_unavailable};
+use crate::text::{Verdict, sentence, why_unavailable};
 
 /// The width of the picture until it is measured, in pixels.
 const FIRST_WIDTH: f64 = 1_080.0;
@@ -38,7 +38,7 @@ pub struct Page {
     pub place: Place,
     /// The run that it stands for, with its story and its end.
     pub scene: Memo<Arc<Scene>>,
-    /// Whether that is still the run before, since the new one is long.
+    /// Where that comes from. While a long run is worked out, it is still the one before.
     pub scenes: Scenes,
     /// What is offered after the run.
     pub follow_ups: Replies<FollowUpTo>,
@@ -218,7 +218,6 @@ impl Page {
             slides: StoredValue::default(),
         };
         page.ask();
-
         page
     }
 
@@ -425,6 +424,11 @@ impl Page {
             Some(question) => format!("Timeline, up to a question. {}", question.moment.caption),
             None => self.scene.get().spoken(),
         }
+    }
+
+    /// The run as a sentence without controls, once its scene is there.
+    pub fn sentence(self) -> Option<String> {
+        (!self.scenes.is_pending.get()).then(|| sentence(&self.scene.get().run))
     }
 
     /// The line below the picture: what happens at the moment that is shown, or how the run ends.

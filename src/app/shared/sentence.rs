@@ -10,8 +10,8 @@ use crate::link::{Key, Notice, Params, Query, Scenario, Value, policies, schema}
 use crate::sim::{Policy, ServiceKind, WorkloadKind};
 use crate::text::{
     after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
-    premise, receiver_name, scenario_choice, sentence, service_name, then, why_unavailable,
-    workload_clause, workload_name,
+    premise, receiver_name, scenario_choice, service_name, then, why_unavailable, workload_clause,
+    workload_name,
 };
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
@@ -21,9 +21,7 @@ pub fn Sentence(page: Page) -> impl IntoView {
     let is_whole = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
     let is_whole = is_whole.iter().any(|key| page.offers(key.name));
     move || match page.is_veiled.get() {
-        true => EitherOf3::A(
-            view! { <p class="tale">{move || (!page.scenes.is_pending.get()).then(|| sentence(&page.scene.get().run))}</p> },
-        ),
+        true => EitherOf3::A(view! { <p class="tale">{move || page.sentence()}</p> }),
         false if is_whole => EitherOf3::B(view! { <Whole page /> }),
         false => EitherOf3::C(view! { <Short page /> }),
     }

@@ -7,7 +7,6 @@ use crate::app::shared::page::Page;
 use crate::app::shared::stage::Stage;
 use crate::link::Query;
 use crate::picture::{Place, Story};
-use crate::text::sentence;
 
 /// A run, told in a sentence and shown in a small picture.
 #[component]
@@ -29,9 +28,9 @@ pub fn Live(
         }
     });
     let link = move || ["?", &page.query.get().print()].concat();
-    let told = move || (!page.scenes.is_pending.get()).then(|| sentence(&page.scene.get().run));
+
     view! {
-        <p class="told">{told} " " <a href=link>"Show above"</a></p>
+        <p class="told">{move || page.sentence()} " " <a href=link>"Show above"</a></p>
         <Stage page />
         <div class="strip" class:bad=move || page.tells_harm()>
             <PlayButton page />
