@@ -4,11 +4,11 @@ use super::{Exercise, Goal};
 use crate::analysis::limits::{Limits, worst_freeze};
 use crate::analysis::search::{Search, SearchAnswer};
 use crate::analysis::{Run, explain};
-use crate::link::{Bounds, Params, Query};
+use crate::link::{Params, Query};
 use crate::sim::{Duration, FaultList, Outcome, Property, ServiceKind};
 use crate::text::limits::ASSUMPTIONS;
 use crate::text::search::{SearchSummary, runs};
-use crate::text::{capital, property_clause, seconds, verdict};
+use crate::text::{Verdict, capital, property_clause, seconds, verdict};
 
 /// The result of an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -32,10 +32,26 @@ impl Grade {
     }
 }
 
+/// A student's run that has to do a certain harm.
+pub struct Attack {
+    params: Params,
+    harm: Property,
+}
+
+impl Attack {
+    /// Grades by a run and its verdict, so that a page that shows them need not simulate twice.
+    /// `None` if that is another run.
+    pub fn grade_by(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
+        (run.params == self.params).then(|| of_attack(self.harm, run, verdict))
+    }
+}
+
 /// A grade in the making. Some need a search of a million runs, so it advances in steps.
 pub enum Grading {
     /// It is over.
     Done(Box<Grade>),
+    /// The answer is right if its own run does the harm.
+    Attacking(Box<Attack>),
     /// The answer is right if this search finds nothing.
     Searching {
         /// The goal of the exercise.
@@ -64,16 +80,25 @@ impl Grading {
             Goal::Break(bounds) if answer.view.impossible => {
                 search(without_faults(&params), bounds)
             }
-            Goal::Break(bounds) => Grading::Done(of_attack(params, bounds).into()),
+            Goal::Break(bounds) => {
+                Grading::Attacking(Attack { params, harm: bounds.property }.into())
+            }
             Goal::Defend(bounds) => search(params, bounds),
             Goal::ShortestLease => Grading::Done(of_lease(&params).into()),
         }
     }
 
-    /// Goes on for about so many steps of runs. Returns whether there is more to do.
+    /// Goes on for about so many steps of a search, or through the whole run of an attack. Returns
+    /// whether there is more to do.
     pub fn advance(&mut self, steps: u64) -> bool {
         match self {
             Grading::Done(_) => false,
+            Grading::Attacking(attack) => {
+                let run = Run::of(attack.params);
+                let grade = of_attack(attack.harm, &run, &verdict(&run, &explain(&run)));
+                *self = Grading::Done(grade.into());
+                false
+            }
             Grading::Searching { goal, params, search } => {
                 if search.advance(steps) {
                     return true;
@@ -88,6 +113,7 @@ impl Grading {
     pub fn progress(&self) -> f64 {
         match self {
             Grading::Done(_) => 1.0,
+            Grading::Attacking(_) => 0.0,
             Grading::Searching { search, .. } => search.progress().part,
         }
     }
@@ -96,7 +122,7 @@ impl Grading {
     pub fn grade(&self) -> Option<Grade> {
         match self {
             Grading::Done(grade) => Some(grade.as_ref().clone()),
-            Grading::Searching { .. } => None,
+            Grading::Attacking(_) | Grading::Searching { .. } => None,
         }
     }
 
@@ -107,11 +133,10 @@ impl Grading {
     }
 }
 
-fn of_attack(params: Params, Bounds { property, .. }: Bounds) -> Grade {
-    let run = Run::of(params);
-    let (is_solved, verdict) = (property.is_in(&run.trace.outcome), verdict(&run, &explain(&run)));
-    if property != Property::LeaseOverlap {
-        return Grade::new(is_solved, &verdict.title, verdict.reason);
+fn of_attack(harm: Property, run: &Run, verdict: &Verdict) -> Grade {
+    let is_solved = harm.is_in(&run.trace.outcome);
+    if harm != Property::LeaseOverlap {
+        return Grade::new(is_solved, &verdict.title, verdict.reason.clone());
     }
     // Lost data would head the verdict, and is not what was asked for.
     let title =

@@ -11,7 +11,7 @@ mod lesson;
 
 pub use chapters::{CHAPTERS, NUMBERED, TAKEAWAYS};
 pub use exercises::EXERCISES;
-pub use grading::{Grade, Grading};
+pub use grading::{Attack, Grade, Grading};
 pub use homework::{Submission, submissions};
 pub use lesson::{Chapter, Position, Stop};
 

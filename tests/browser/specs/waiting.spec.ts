@@ -120,6 +120,14 @@ test("a long run is shown even if no worker starts", async ({ page }) => {
   await expect(page.locator("#simulator .why")).toContainText("The run is cut short", { timeout: 20_000 });
 });
 
+test("an answer with a long run is graded when that run is there", async ({ page }) => {
+  const letGo = await holdBack(page, "**/worker.js");
+  await page.goto("exercises.html?exercise=13&workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:48h");
+  await expect(says(page)).toHaveText(AT_WORK);
+  letGo();
+  await expect(says(page)).toContainText("Solved.", { timeout: 20_000 });
+});
+
 test("a table of long runs fills its cells one by one, and starts anew when the run changes", async ({ page }) => {
   await open(page, LONG);
   await page.locator("#table").scrollIntoViewIfNeeded();
@@ -127,7 +135,7 @@ test("a table of long runs fills its cells one by one, and starts anew when the 
   await expect(pending.first()).toBeVisible();
   const before = await pending.count();
   await expect.poll(() => pending.count(), { timeout: 20_000 }).toBeLessThan(before);
-  
+
   await page.evaluate(() => (history.pushState(null, "", "?pause=4"), dispatchEvent(new PopStateEvent("popstate"))));
   await expect(page.locator("#table")).toContainText("4 s of trouble");
   await expect(pending).toHaveCount(0);

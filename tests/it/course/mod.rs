@@ -6,6 +6,7 @@ mod veil;
 
 use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
 use lock_simulator::link::Query;
+use lock_simulator::picture::{Place, Scene};
 use lock_simulator::sim::{Ended, EventKind, Outcome};
 
 use crate::support::{A, has, run};
@@ -129,4 +130,22 @@ fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
         let is_beaten = has(&trace, |it| it == EventKind::Ended { client: A, why: Ended::Expired });
         assert_eq!((is_beaten, grade.is_solved), (lease < 19, lease == 19), "{lease}");
     }
+}
+
+#[test]
+fn an_attack_gets_the_same_grade_from_its_scene_and_none_from_another() {
+    let mut attacks = 0;
+    for link in solutions() {
+        let query = Query::parse(link).0;
+        let exercise = Exercise::numbered(query.view.exercise).expect("it exists");
+        let Grading::Attacking(attack) = Grading::new(exercise, &query) else { continue };
+        let grade_by = |query: &Query| {
+            let scene = Scene::of(query, Place::Page);
+            attack.grade_by(&scene.run, &scene.verdict)
+        };
+        assert_eq!(grade_by(&query), Some(grade(link)), "{link}");
+        assert_eq!(grade_by(&Query::parse(exercise.start).0), None, "{link}");
+        attacks += 1;
+    }
+    assert_eq!(attacks, 10);
 }
