@@ -2,7 +2,7 @@
 
 /** The keys of a link, as attributes. */
 export interface Keys {
-  /** The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise. */
+  /** The exercise that the run answers, or 0 for none. Without other keys, the page opens the start of that exercise, or says that there is none. */
   exercise?: string | number;
   /** A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these. */
   library?: "none" | "client-go" | "etcd" | "patroni" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";

@@ -131,7 +131,7 @@ macro_rules! keys {
 }
 
 keys! {
-    EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, it opens the start of that exercise.",
+    EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, the page opens the start of that exercise, or says that there is none.",
         always, view.exercise, number, small_number;
     LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these.",
         always, params.library, |it: Option<LibraryId>| Value::Word(it.map_or(library::NONE, LibraryId::word)),

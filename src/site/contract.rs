@@ -71,7 +71,7 @@ pub const EVENTS: [FigureEvent; 6] = [
     },
     FigureEvent {
         name: "lock-simulator:change",
-        data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `duplicated`, `concurrent`, `stuck`, `interrupted`, `at-risk`, `incomplete`, `protected` or `safe`, or `null` while a question is open or a long run is worked out",
+        data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `duplicated`, `concurrent`, `stuck`, `interrupted`, `at-risk`, `incomplete`, `protected` or `safe`, or `null`: behind the veil, in an exercise, and while a question is open or a long run is worked out",
         meaning: "Another run is shown, a question has been answered, or a long run is there. It also comes right after `ready`.",
         told: Told::Everybody,
     },
