@@ -1,7 +1,8 @@
 // The entry for a script tag. It may be loaded as a module too, and before or after the elements.
 import { ADDRESS } from "build:figure";
 import { define } from "./element.js";
-import { cached, loadScript } from "./packs.js";
+import { cached } from "./cached.js";
+import { loadScript } from "./packs.js";
 
 // A module has no `currentScript`, and a classic script cannot contain `import.meta`. A stack trace
 // has the address in both.

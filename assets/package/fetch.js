@@ -1,6 +1,7 @@
 // Replaces `fetch` in a packed page, and answers from the packs.
 import { PACKS } from "build:packs";
-import { cached, loadScript } from "./packs.js";
+import { cached } from "./cached.js";
+import { loadScript } from "./packs.js";
 
 const saved = JSON.parse(document.getElementById("packs")?.textContent ?? "null");
 

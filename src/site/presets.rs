@@ -30,11 +30,11 @@ pub fn presets() -> BTreeMap<String, Query> {
 /// The figure of each preset, without a question and with each one, as file names and HTML.
 pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, mut preset)| {
+        let prepared = Prepared::of(&preset);
         [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
             preset.view.quiz = question.map(|subject| Quiz { subject, at: None });
             let html = Owner::new().with(|| {
-                view! { <Figure query=preset.print() prepared=Some(Prepared::of(&preset)) /> }
-                    .to_html()
+                view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }.to_html()
             });
             let question = question.map_or("none", Subject::word);
             [

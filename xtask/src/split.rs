@@ -89,6 +89,7 @@ fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>
         sh.write_file(Path::new("dist").join(file), bytes)?;
     }
     sh.write_file(folder.join("parts.js"), include_str!("../templates/parts.js"))?;
+    sh.copy_file("assets/package/cached.js", folder)?;
     let import = "import { fetchPart as fetch } from './parts.js';";
     Ok(sh.write_file(folder.join("chunks.js"), format!("{import}\n{loader}"))?)
 }

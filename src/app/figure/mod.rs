@@ -18,7 +18,8 @@ use crate::picture::Place;
 
 /// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
 /// and the button stays as it is.
-pub struct Prepared(Replied<FollowUpTo>);
+#[derive(Clone)]
+pub struct Prepared(Arc<Replied<FollowUpTo>>);
 
 impl Prepared {
     /// Works it out.
@@ -27,7 +28,7 @@ impl Prepared {
         use super::shared::worker::Request as _;
 
         let request = FollowUpTo(query.params.settled());
-        Prepared(Replied { request, reply: FollowUpTo::reply(&request.link()) })
+        Prepared(Replied { request, reply: FollowUpTo::reply(&request.link()) }.into())
     }
 
     /// Reads it from the static figure in the page, if there is one.
@@ -36,7 +37,7 @@ impl Prepared {
         let request =
             FollowUpTo(Query::parse(&figure.get_attribute("data-shown")?).0.params.settled());
         let reply = serde_json::from_str(&figure.get_attribute("data-follow-up")?).ok()?;
-        Some(Prepared(Replied { request, reply }))
+        Some(Prepared(Replied { request, reply }.into()))
     }
 }
 
@@ -50,7 +51,7 @@ pub fn Figure(
 ) -> impl IntoView {
     let page = open(&query, Place::Embedded);
     let follow_up = prepared.as_ref().and_then(|it| serde_json::to_string(&it.0.reply).ok());
-    page.follow_ups.latest.set(prepared.map(|it| Arc::new(it.0)));
+    page.follow_ups.latest.set(prepared.map(|it| it.0));
     // Components look only once at the controls that they have, so other controls get new ones.
     let controls = move || [page.query.get().view.controls.print()];
     let headline = move || {

@@ -1,10 +1,7 @@
 //! Compares the search with trying all schedules one by one.
 
-use crate::support::{A, any_setups, link, linked, sample, search_bases};
-use crate::support::{
-    schedules::{Tried, size, try_all},
-    sweep,
-};
+use crate::support::schedules::{Tried, size, try_all};
+use crate::support::{A, any_setups, link, linked, sample, search_bases, sweep};
 use lock_simulator::analysis::search::{Scope, Search, SearchAnswer, base};
 use lock_simulator::link::{Bounds, Kinds, Params, Query};
 use lock_simulator::sim::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
