@@ -1,9 +1,9 @@
 //! How long an answer of the check takes: `cargo bench --bench check`.
 
 use divan::Bencher;
-use lock_simulator::analysis::adviser::advise;
-use lock_simulator::link::check::CheckQuery;
-use lock_simulator::text::check::Answer;
+use locksim_check::adviser::advise;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::Answer;
 
 fn main() {
     divan::main();

@@ -1,8 +1,8 @@
 //! How long the limits of a lock take: `cargo bench --bench limits`.
 
 use divan::Bencher;
-use lock_simulator::analysis::limits::Limits;
-use lock_simulator::link::Query;
+use locksim_analysis::limits::Limits;
+use locksim_params::Query;
 
 fn main() {
     divan::main();

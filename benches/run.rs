@@ -4,10 +4,10 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use lock_simulator::analysis::Run;
-use lock_simulator::link::{Params, Query, ranges};
-use lock_simulator::picture::{Scene, Theme, file};
-use lock_simulator::sim::{Judge, Outcome, ServiceKind, Trace, World};
+use locksim_analysis::Run;
+use locksim_model::{Judge, Outcome, ServiceKind, Trace, World};
+use locksim_params::{Params, Query, ranges};
+use locksim_view::diagram::{Scene, Theme, file};
 
 /// The width of the picture, in pixels.
 const WIDTH: f64 = 960.0;
@@ -40,7 +40,7 @@ fn traced(bencher: Bencher) {
 
 #[divan::bench]
 fn traced_and_told(bencher: Bencher) {
-    each_run(bencher, |params| lock_simulator::text::log(&Run::of(params)));
+    each_run(bencher, |params| locksim_view::text::log(&Run::of(params)));
 }
 
 /// What is drawn: the default run, runs with as much in them as a reader is likely to set, and one

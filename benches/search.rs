@@ -9,8 +9,8 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use lock_simulator::analysis::search::{Findings, Search};
-use lock_simulator::link::{Bounds, Params, Query};
+use locksim_analysis::search::{Findings, Search};
+use locksim_params::{Bounds, Params, Query};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 fn main() {

@@ -47,7 +47,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - run: cargo run --locked --bin locksim -- run
+      - run: cargo run --locked --package locksim -- run
       - run: cargo xtask build
 
   # The next jobs are root in Debian, so xtask installs the packages that they need.

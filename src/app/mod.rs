@@ -11,30 +11,26 @@ mod preview;
 mod shared;
 mod simulator;
 
-use crate::link::Query;
-use crate::picture::Place;
-use crate::text::library::why_refused;
 use figure::commands;
+pub(crate) use figure::{Figure, Prepared};
+pub use lazy::{Mount, components, work};
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::diagram::Place;
+use locksim_view::text::library::why_refused;
+pub use preview::preview;
 use shared::caption::Caption;
 use shared::moments::Moments;
 use shared::page::Page;
-
 use shared::sentence::{Premise, Sentence};
 use shared::stage::Stage;
-
 use shared::{browser, shortcuts, worker};
-use wasm_bindgen::JsCast as _;
-use web_sys::HtmlElement;
-use web_sys::js_sys::Function;
-
 #[cfg(feature = "ssr")]
 use simulator::service_table;
 use simulator::{Simulator, lesson};
-
-pub(crate) use figure::{Figure, Prepared};
-pub use lazy::{Mount, components, work};
-pub use preview::preview;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
+use web_sys::js_sys::Function;
 
 /// The exercises, which are a chunk of their own.
 #[component]

@@ -4,11 +4,11 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use askama::Template;
+use locksim_params::Query;
+use locksim_view::course::Position;
+use locksim_view::diagram::{Place, Scene, image};
 
 use super::incidents::{INCIDENTS, Incident};
-use crate::course::Position;
-use crate::link::Query;
-use crate::picture::{Place, Scene, image};
 
 /// The cases that the article itself shows: the system, and the label of the report.
 const SHOWN: [(&str, &str); 3] =

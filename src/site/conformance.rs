@@ -3,14 +3,15 @@
 mod clients;
 
 use askama::Template;
-
-use crate::analysis::table::{best_check, rows};
-use crate::conformance::clients::Case;
-use crate::conformance::{CellResult, LengthResult, Results, Tally};
-use crate::link::{Params, Query, Scenario};
-use crate::sim::{OutcomeClass, Policy, ServiceKind, WorkloadKind};
-use crate::text::{class_name, list, policy_name, program_name, scenario_name, service_name};
 use clients::ClientRuns;
+use locksim_analysis::table::{best_check, rows};
+use locksim_conformance::clients::Case;
+use locksim_conformance::{CellResult, LengthResult, Results, Tally};
+use locksim_model::{OutcomeClass, Policy, ServiceKind, WorkloadKind};
+use locksim_params::{Params, Query, Scenario};
+use locksim_view::text::{
+    class_name, list, policy_name, program_name, scenario_name, service_name,
+};
 
 #[derive(Template)]
 #[template(path = "conformance.html")]

@@ -3,12 +3,13 @@
 use std::path::Path;
 use std::{fs, io};
 
+use locksim_params::{Query, View};
+use locksim_view::course::Position;
+use locksim_view::diagram::embed::Host;
+use locksim_view::diagram::{Place, Scene};
+
 use super::guide::example;
 use super::reference::{attributes, events, keys};
-use crate::course::Position;
-use crate::link::{Query, View};
-use crate::picture::embed::Host;
-use crate::picture::{Place, Scene};
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///

@@ -2,9 +2,8 @@
 //! snippets.
 
 use askama::Template;
-
-use crate::link::{Query, Subject};
-use crate::picture::embed::{Choices, File, Host, file, snippet};
+use locksim_params::{Query, Subject};
+use locksim_view::diagram::embed::{Choices, File, Host, file, snippet};
 
 /// An address that stands for the reader's own.
 const SITE: &str = "https://your.host/locks/";

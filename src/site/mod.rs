@@ -16,26 +16,25 @@ mod render;
 mod social;
 mod symptoms;
 
+use std::path::Path;
+use std::{fs, io};
+
 pub use conformance::{conformance, tried};
 pub use contract::{ATTRIBUTES, EVENTS};
 pub use documents::documents;
 pub use guide::guide;
 pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
+use leptos::prelude::Owner;
+use locksim_analysis::Run;
+use locksim_params::Query;
+use locksim_view::text::{instant, log, unbroken};
 pub use presets::{files_of_presets, presets};
+use render::render;
+use serde_json::json;
 pub use social::bitmaps;
 pub use symptoms::{Fix, SYMPTOMS, Symptom};
 
-use std::path::Path;
-use std::{fs, io};
-
-use leptos::prelude::Owner;
-use serde_json::json;
-
-use crate::analysis::Run;
 use crate::app;
-use crate::link::Query;
-use crate::text::{instant, log, unbroken};
-use render::render;
 
 /// Every generated text file: its path in the repository at `root`, and its content.
 ///
@@ -43,8 +42,9 @@ use render::render;
 ///
 /// If a record in `conformance` cannot be read.
 pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
-    let results = serde_json::from_slice(&fs::read(root.join("conformance/results.json"))?)?;
-    let cases: Vec<_> = serde_json::from_slice(&fs::read(root.join("conformance/clients.json"))?)?;
+    let results = serde_json::from_slice(&fs::read(root.join("crates/conformance/results.json"))?)?;
+    let cases: Vec<_> =
+        serde_json::from_slice(&fs::read(root.join("crates/conformance/clients.json"))?)?;
     let figures = article::Figures::default();
     let pages = [
         ("article", render(&article::Article { figures: &figures })),
@@ -65,7 +65,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::Types.to_string())])
-        .chain([("colours.css".into(), crate::picture::palette::style_sheet())])
+        .chain([("colours.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
         .chain([("tests/browser/generated/runs-of-chance.json".into(), runs_of_chance())])

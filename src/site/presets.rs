@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
+use locksim_analysis::table::cells;
+use locksim_model::Policy;
+use locksim_params::{Params, Query, Quiz, Subject};
+use locksim_view::diagram::{Place, Scene, svg};
 
-use crate::analysis::table::cells;
 use crate::app::{Figure, Prepared};
-use crate::link::{Params, Query, Quiz, Subject};
-use crate::picture::{Place, Scene, svg};
-use crate::sim::Policy;
 
 /// Each service in each scenario, also with fencing tokens if it has them. The names are those that
 /// `assets/v1/still.js` asks for.
@@ -54,8 +54,9 @@ fn slide(preset: &Query) -> String {
 
 #[cfg(test)]
 mod tests {
+    use locksim_view::diagram::Runs;
+
     use super::*;
-    use crate::picture::Runs;
 
     #[test]
     fn every_preset_is_a_valid_query_of_a_quick_run_and_has_a_name_of_its_own() {

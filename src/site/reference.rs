@@ -1,9 +1,9 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
 use askama::Template;
+use locksim_params::{Kind, schema};
 
 use super::contract::{ATTRIBUTES, EVENTS, Told};
-use crate::link::{Kind, schema};
 
 /// The attributes of the element, for TypeScript.
 #[derive(Template)]

@@ -1,6 +1,6 @@
 //! Renders the templates in `templates`.
 
-use crate::text::keep_units;
+use locksim_view::text::keep_units;
 
 /// A template as HTML.
 pub fn render(template: &impl askama::Template) -> String {

@@ -1,10 +1,9 @@
 //! Bitmaps for places that take no SVG: link previews and app icons.
 
+use locksim_params::Params;
+use locksim_view::diagram::export::pixels;
+use locksim_view::diagram::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 use resvg::tiny_skia::Pixmap;
-
-use crate::link::Params;
-use crate::picture::export::pixels;
-use crate::picture::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 
 /// The size of a link preview, in pixels.
 const SIZE: (u32, u32) = (1200, 630);

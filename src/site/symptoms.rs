@@ -1,19 +1,19 @@
 //! The page of symptoms: from an error text or a complaint to its cause and its fix.
 
 use askama::Template;
+use locksim_analysis::{Run, explain};
+use locksim_check::adviser::{Risk, advise};
+use locksim_check::query::CheckQuery;
+use locksim_check::text::symptoms::{SymptomWords, symptom_words};
+use locksim_check::text::{Answer, risk_words};
+use locksim_conformance::clients::Case;
+use locksim_params::Query;
+use locksim_params::library::{Library, Message, SymptomId};
+use locksim_view::text::library::cause_name;
+use locksim_view::text::{Verdict, service_name, verdict};
 
 use super::article::Figures;
 use super::incidents::{INCIDENTS, Incident};
-use crate::analysis::adviser::{Risk, advise};
-use crate::analysis::{Run, explain};
-use crate::conformance::clients::Case;
-use crate::library::{Library, Message, SymptomId};
-use crate::link::Query;
-use crate::link::check::CheckQuery;
-use crate::text::check::symptoms::{SymptomWords, symptom_words};
-use crate::text::check::{Answer, risk_words};
-use crate::text::library::cause_name;
-use crate::text::{Verdict, service_name, verdict};
 
 /// Something that people see when their lock fails.
 pub struct Symptom {

@@ -24,7 +24,7 @@ sys.dont_write_bytecode = True
 import servers
 from servers import HOST, eventually
 
-RECIPES = Path(__file__).resolve().parents[2] / "src" / "text" / "check" / "recipes"
+RECIPES = Path(__file__).resolve().parents[2] / "crates" / "check" / "src" / "text" / "recipes"
 
 
 def setUpModule():

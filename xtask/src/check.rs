@@ -38,8 +38,7 @@ impl Suite {
         match self {
             Suite::Lints => lints(sh),
             Suite::Native => step("Native tests", || {
-                cmd!(sh, "cargo test --locked --features ssr --config .cargo/sweeps.toml").run()?;
-                Ok(cmd!(sh, "cargo test --locked --package xtask").run()?)
+                Ok(cmd!(sh, "cargo test --locked --config .cargo/sweeps.toml").run()?)
             }),
             Suite::Dependencies => {
                 let deny = tools::CARGO_DENY.provide(sh)?;
@@ -89,10 +88,10 @@ fn lints(sh: &Shell) -> Result<()> {
     tools::require_wasm_target(sh)?;
     step("Lints", || {
         cmd!(sh, "cargo fmt --all --check").run()?;
-        lint(sh, &["--features", "ssr"])?;
-        lint(sh, &["--package", "xtask"])?;
+        lint(sh, &[])?;
         let page = ["--target", WASM, "--no-default-features", "--features", "split"];
-        Ok(cmd!(sh, "cargo clippy --locked {page...} -- --deny warnings").run()?)
+        Ok(cmd!(sh, "cargo clippy --locked --package lock-simulator {page...} -- --deny warnings")
+            .run()?)
     })
 }
 

@@ -54,11 +54,11 @@ fn require_harness(sh: &Shell) -> Result<()> {
     packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC].concat())
 }
 
-/// Runs the program in `conformance`. Without arguments, it tries a sample of the table.
+/// Runs the harness in `crates/harness`. Without arguments, it tries a sample of the table.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     require_harness(sh)?;
     let mut harness =
-        cmd!(sh, "cargo run --quiet --locked --package conformance -- {arguments...}");
+        cmd!(sh, "cargo run --quiet --locked --package locksim-harness -- {arguments...}");
     if let [command, rest @ ..] = arguments
         && command == "clients"
         && !rest.iter().any(|it| it == "--help" || it == "-h")
@@ -108,8 +108,8 @@ pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
     tools::require_linters(sh)?;
     step("Lints and tests of the harness", || {
-        check::lint(sh, &["--package", "conformance"])?;
-        Ok(cmd!(sh, "cargo test --locked --package conformance").run()?)
+        check::lint(sh, &["--package", "locksim-harness"])?;
+        Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?)
     })?;
     run(sh, &[])?;
     let arguments = ["clients", "--sample"].into_iter().chain(QUICK_CLIENTS);

@@ -27,9 +27,8 @@ use std::process::ExitCode;
 
 use anyhow::{Context as _, Result};
 use clap::Parser as _;
-use xshell::Shell;
-
 use command::Command;
+use xshell::Shell;
 
 fn main() -> ExitCode {
     match run(&Command::parse()) {

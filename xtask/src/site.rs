@@ -17,7 +17,8 @@ use crate::{address, release, split, tools};
 const PORTS: std::ops::Range<u16> = 8080..8180;
 
 /// What the programs are compiled from.
-const SOURCES: [&str; 6] = [".cargo", "Cargo.lock", "Cargo.toml", "askama.toml", "assets", "src"];
+const SOURCES: [&str; 7] =
+    [".cargo", "Cargo.lock", "Cargo.toml", "askama.toml", "assets", "crates", "src"];
 
 /// What else the site is made from.
 const SITE_SOURCES: [&str; 6] =
@@ -39,17 +40,19 @@ pub fn build(sh: &Shell) -> Result<()> {
     };
     let variables: BTreeMap<_, _> = env::vars_os().filter(|(name, _)| counts(name)).collect();
     let settings = format!("{address:?} {variables:?}");
-    let is_new = stamp(sh, "dist", &[SOURCES, SITE_SOURCES].concat(), &settings)?.renew(|| {
-        // Most of the time, the compiler keeps only one core busy with the program.
-        thread::scope(|scope| {
-            let other = sh.clone();
-            let stills = scope.spawn(move || stills(&other));
-            program(sh)
-                .and(stills.join().map_err(|_| anyhow!("the thread for the figures panicked"))?)
+    let is_new =
+        stamp(sh, "dist", &[&SOURCES[..], &SITE_SOURCES].concat(), &settings)?.renew(|| {
+            // Most of the time, the compiler keeps only one core busy with the program.
+            thread::scope(|scope| {
+                let other = sh.clone();
+                let stills = scope.spawn(move || stills(&other));
+                program(sh).and(
+                    stills.join().map_err(|_| anyhow!("the thread for the figures panicked"))?,
+                )
+            })?;
+            pack(sh, address.as_deref())?;
+            release::finish(sh, address.as_deref())
         })?;
-        pack(sh, address.as_deref())?;
-        release::finish(sh, address.as_deref())
-    })?;
     if !is_new {
         println!("==> dist/ is up to date");
     }
@@ -119,7 +122,7 @@ fn serve_config(sh: &Shell) -> Result<&'static str> {
 /// Runs `src/bin/codegen.rs`.
 pub fn codegen(sh: &Shell, arguments: &[&str]) -> Result<()> {
     step("Generating HTML and pictures", || {
-        Ok(cmd!(sh, "cargo run --locked --features ssr --bin codegen -- {arguments...}").run()?)
+        Ok(cmd!(sh, "cargo run --locked --bin codegen -- {arguments...}").run()?)
     })
 }
 

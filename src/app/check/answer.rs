@@ -4,6 +4,9 @@ use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::symptoms::{Cause, Likelihood, symptom_words};
+use locksim_check::text::{Answer, Cell, Code, Remark, Row, Step};
 
 use super::figures::{Figures, Plots};
 use super::requests::AnswerTo;
@@ -11,9 +14,6 @@ use super::{Check, show_answer};
 use crate::app::shared::browser;
 use crate::app::shared::clipboard::copy;
 use crate::app::shared::worker::Replied;
-use crate::link::check::CheckQuery;
-use crate::text::check::symptoms::{Cause, Likelihood, symptom_words};
-use crate::text::check::{Answer, Cell, Code, Remark, Row, Step};
 
 /// The causes of the reader's symptom. Once there is an answer, it tells them apart.
 #[component]

@@ -2,19 +2,20 @@
 
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
+use locksim_analysis::Run;
+use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
+use locksim_check::query::{CheckQuery, Length};
+use locksim_check::text::Remark;
+use locksim_check::text::form::plot_words;
+use locksim_params::Query;
+use locksim_view::Resource;
+use locksim_view::diagram::Shape;
 
 use super::AT_WORK;
 use super::requests::PlotOf;
-use crate::analysis::Run;
 use crate::app::shared::browser;
 use crate::app::shared::canvas::{paint, theme};
 use crate::app::shared::worker::Replies;
-use crate::link::Query;
-use crate::link::check::{CheckQuery, Guards, Length};
-use crate::picture::Shape;
-use crate::picture::check::{PLOT_HEIGHT, figures, plot};
-use crate::text::check::Remark;
-use crate::text::check::form::plot_words;
 
 /// What a canvas shows.
 struct Drawn {
@@ -59,7 +60,7 @@ fn Drawing(
 
 /// The same events with the present and the proposed settings, on one time scale.
 #[component]
-pub fn Figures(shown: Vec<Remark>, caption: String, guards: Guards) -> impl IntoView {
+pub fn Figures(shown: Vec<Remark>, caption: String, guards: Resource) -> impl IntoView {
     let run = |it: &Remark| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.params);
     let runs = StoredValue::new(shown.iter().map(run).collect::<Vec<Run>>());
     let figure = |(place, Remark { text, query }): (usize, Remark)| {

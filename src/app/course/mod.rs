@@ -4,18 +4,18 @@ mod result;
 mod solutions;
 
 use leptos::prelude::*;
+use locksim_params::{Key, Query, View};
+use locksim_view::course::{EXERCISES, Exercise, Goal};
+use locksim_view::diagram::Place;
+use result::{Grader, ResultStrip};
 use serde_json::json;
+use solutions::{HandIn, Solutions, numbers};
 
 use super::shared::browser;
 use super::shared::faults::Faults;
 use super::shared::options::Setting;
 use super::shared::page::{Change, Page, Panel};
 use super::shared::stage::Stage;
-use crate::course::{EXERCISES, Exercise, Goal};
-use crate::link::{Key, Query, View};
-use crate::picture::Place;
-use result::{Grader, ResultStrip};
-use solutions::{HandIn, Solutions, numbers};
 
 /// The exercise that the address names, or else the first one that is not solved.
 #[component]

@@ -1,13 +1,13 @@
 //! Grades the answer in the address, and shows the result.
 
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::course::{Exercise, Grade, Grading};
 
 use crate::app::shared::background::{Background, Bar, Task, TaskState};
 use crate::app::shared::caption::PlayButton;
 use crate::app::shared::page::Page;
 use crate::app::shared::requests::AT_WORK;
-use crate::course::{Exercise, Grade, Grading};
-use crate::link::Query;
 
 type Answer = (&'static Exercise, Query);
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::course::EXERCISES;
 
 use crate::app::shared::browser;
-use crate::course::EXERCISES;
-use crate::link::Query;
 
 /// The query of a solution for each solved exercise, by its number.
 #[derive(Clone, Copy)]

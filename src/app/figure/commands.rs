@@ -1,14 +1,14 @@
 //! Carries out what the page around a figure asks for. `assets/v1/figure.js` passes it on.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_params::{Query, View};
+use locksim_view::diagram::embed::steered;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
 
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
-use crate::link::{Query, View};
-use crate::picture::embed::steered;
-use crate::sim::Time;
 
 /// Listens for commands. Each is a name, a space and an argument. `query` is the author's first one.
 pub fn follow(page: Page, query: String) {

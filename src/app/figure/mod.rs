@@ -5,6 +5,9 @@ pub mod commands;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Puzzle;
+use locksim_params::Query;
+use locksim_view::diagram::Place;
 use serde_json::json;
 
 use super::shared::panels::Panels;
@@ -12,9 +15,6 @@ use super::shared::requests::FollowUpTo;
 use super::shared::worker::Replied;
 use super::shared::{browser, panels};
 use super::{Story, open};
-use crate::analysis::quiz::Puzzle;
-use crate::link::Query;
-use crate::picture::Place;
 
 /// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
 /// and the button stays as it is.

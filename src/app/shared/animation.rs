@@ -3,12 +3,12 @@
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_view::diagram::export::{Gif, file_name};
+use locksim_view::diagram::{Scene, frames};
 use web_sys::Blob;
 
 use super::download::{FAILED, blob, download, pixels};
 use super::page::Page;
-use crate::picture::export::{Gif, file_name};
-use crate::picture::{Scene, frames};
 
 /// The button, and its progress.
 #[component]

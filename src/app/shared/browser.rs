@@ -3,11 +3,10 @@
 
 use gloo_events::{EventListener, EventListenerOptions};
 use leptos::prelude::*;
+use locksim_params::ThemeChoice;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
-
-use crate::link::ThemeChoice;
 
 /// The query of the address.
 pub fn query_string() -> String {

@@ -1,13 +1,13 @@
 //! The picture on a canvas.
 
 use leptos::prelude::*;
+use locksim_view::diagram;
+use locksim_view::diagram::{Picture, Place, Shape, Theme};
 use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
 
 use super::browser;
 use super::page::Page;
-use crate::picture;
-use crate::picture::{Picture, Place, Shape, Theme};
 
 /// The width of the picture on paper, in pixels: that of A4 without its margins.
 const PAPER: f64 = 718.0;
@@ -93,10 +93,10 @@ pub fn paint(
         return;
     };
     // Shapes are painted larger than they are, see `UNIT`.
-    let scale = ratio / picture::UNIT;
+    let scale = ratio / diagram::UNIT;
     let _ = context.scale(scale, scale);
     if let Some(mut backend) = CanvasBackend::with_canvas_object(canvas.clone()) {
         // A canvas that cannot be painted on is left empty: the words beside it say the same.
-        let _ = picture::paint(shapes, &|ink| ink.colour(theme), &mut backend);
+        let _ = diagram::paint(shapes, &|ink| ink.colour(theme), &mut backend);
     }
 }

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Answer;
+use locksim_model::Time;
+use locksim_params::View;
+use locksim_view::diagram::{Place, Question};
+use locksim_view::text::intro;
+use locksim_view::text::quiz::{answer_name, feedback};
 
 use super::browser;
 use super::next::Next;
 use super::page::Page;
-use crate::analysis::quiz::Answer;
-use crate::link::View;
-use crate::picture::{Place, Question};
-use crate::sim::Time;
-use crate::text::intro;
-use crate::text::quiz::{answer_name, feedback};
 
 /// Where the whole page is, from a figure.
 const WHOLE_PAGE: &str = "../?";

@@ -1,17 +1,17 @@
 //! Compares the run with another one.
 
 use leptos::prelude::*;
+use locksim_analysis::Run;
+use locksim_analysis::comparison::first_difference;
+use locksim_model::{Policy, ServiceKind, Time};
+use locksim_params::{Against, Query, View, other_service, swapped};
+use locksim_view::diagram::{Runs, Scene, quick_verdict};
+use locksim_view::text::comparison::{against_name, check_name, names, parting};
+use locksim_view::text::{Verdict, service_name, why_unavailable};
 
 use super::page::{Change, Page, Panel};
 use super::requests::{AT_WORK, VerdictOn};
 use super::worker::Replies;
-use crate::analysis::Run;
-use crate::analysis::comparison::first_difference;
-use crate::link::{Against, Query, View, other_service, swapped};
-use crate::picture::{Runs, Scene, quick_verdict};
-use crate::sim::{Policy, ServiceKind, Time};
-use crate::text::comparison::{against_name, check_name, names, parting};
-use crate::text::{Verdict, service_name, why_unavailable};
 
 /// What became of the data in both runs, and what else can stand below.
 #[component]

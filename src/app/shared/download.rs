@@ -1,6 +1,7 @@
 //! Makes files in the browser, and hands them to the reader.
 
 use leptos::prelude::*;
+use locksim_view::diagram::{Picture, Theme};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::{Array, Promise, Uint8Array};
@@ -9,7 +10,6 @@ use web_sys::{
 };
 
 use super::canvas;
-use crate::picture::{Picture, Theme};
 
 /// What is said if there is no better explanation.
 pub const FAILED: &str = "The browser could not make this file.";

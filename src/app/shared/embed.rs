@@ -2,17 +2,17 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_params::{Query, Subject, ThemeChoice};
+use locksim_view::diagram::embed::{
+    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
+};
+use locksim_view::diagram::export::file_name;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
 use super::browser;
 use super::clipboard::copy;
 use super::download::{blob, download};
-use crate::link::{Query, Subject, ThemeChoice};
-use crate::picture::embed::{
-    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
-};
-use crate::picture::export::file_name;
 
 /// The name under which the site's owner publishes the npm package. See `docs/releasing.md`.
 const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");

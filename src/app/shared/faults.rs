@@ -3,18 +3,18 @@
 mod lanes;
 mod search;
 
+use lanes::InPicture;
 use leptos::prelude::*;
+use locksim_analysis::editor::{
+    FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
+};
+use locksim_model::{Duration, Extent, Fault, Node, Time};
+use locksim_params::{Bounds, Kind, Params, Value, faults, ranges};
+use locksim_view::text::editor::{beginning_name, victim_name, what_happens};
+use search::Search;
 
 use super::browser;
 use super::page::{Change, Page, Panel};
-use crate::analysis::editor::{
-    FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
-};
-use crate::link::{Bounds, Kind, Params, Value, faults, ranges};
-use crate::sim::{Duration, Extent, Fault, Node, Time};
-use crate::text::editor::{beginning_name, victim_name, what_happens};
-use lanes::InPicture;
-use search::Search;
 
 /// What the sentences and the picture have in common.
 #[derive(Clone, Copy)]

@@ -1,16 +1,16 @@
 //! The ends in the picture that readers can drag, as sliders.
 
 use leptos::prelude::*;
+use locksim_analysis::run::Interval;
+use locksim_model::{Duration, Time};
+use locksim_params::presets::Pick;
+use locksim_params::{Params, Value, ranges, schema};
+use locksim_view::diagram;
+use locksim_view::diagram::{Grip, HandleKind, Held, nearest, slide};
+use locksim_view::text::shortest_loss;
 
 use super::browser;
 use super::page::{Change, Page};
-use crate::analysis::run::Interval;
-use crate::link::presets::Pick;
-use crate::link::{Params, Value, ranges, schema};
-use crate::picture;
-use crate::picture::{Grip, HandleKind, Held, nearest, slide};
-use crate::sim::{Duration, Time};
-use crate::text::shortest_loss;
 
 /// By how much a key changes the lease.
 const LEASE_STEP: Duration = Duration::from_millis(500);
@@ -200,7 +200,7 @@ fn make_room(page: Page, pointer: StoredValue<f64>, offset: StoredValue<f64>) {
 /// Lets A's fault grow until data is lost, and says how long it may last.
 pub fn grow(page: Page, losses: &[Interval]) {
     let scene = page.scene.get_untracked();
-    let handles = picture::handles(&scene.run);
+    let handles = diagram::handles(&scene.run);
     let handle = handles.into_iter().find(|handle| handle.kind == HandleKind::Pause);
     let Some((handle, limit)) = handle.zip(losses.first()) else {
         return;

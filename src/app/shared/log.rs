@@ -1,12 +1,12 @@
 //! All steps of a run, and the facts that they prove.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::Scene;
+use locksim_view::text::{Line, facts, instant, log, seconds, status, unbroken};
 
 use super::browser;
 use super::page::Page;
-use crate::picture::Scene;
-use crate::sim::Time;
-use crate::text::{Line, facts, instant, log, seconds, status, unbroken};
 
 /// The steps as a list, of which the current one is marked.
 #[component]

@@ -1,14 +1,14 @@
 //! The button that ends the story, or takes the next step after it.
 
 use leptos::prelude::*;
+use locksim_params::{Params, Query};
+use locksim_view::course::Position;
+use locksim_view::diagram::{Action, Place};
+use locksim_view::text::Button;
 
 use super::page::{Change, Page, Panel};
 use super::{browser, handles};
 use crate::app::simulator::lesson;
-use crate::course::Position;
-use crate::link::{Params, Query};
-use crate::picture::{Action, Place};
-use crate::text::Button;
 
 /// A press that waits for the follow-up of a run.
 pub struct Deferred {

@@ -2,13 +2,13 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
+use locksim_params::{KEYS, Key, Kind, Query, changed_options, options, schema};
+use locksim_view::diagram::Place;
+use locksim_view::text::{renewal_meaning, service_name, settings};
 
 use super::page::{Change, Page};
 use super::sentence::{self, FieldError};
 use crate::app::simulator::sections::check_link;
-use crate::link::{KEYS, Key, Kind, Query, changed_options, options, schema};
-use crate::picture::Place;
-use crate::text::{renewal_meaning, service_name, settings};
 
 /// What does not belong to one service, by what a reader asks.
 static GROUPS: [(&str, &[&Key]); 4] = [

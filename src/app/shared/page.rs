@@ -8,21 +8,23 @@ mod derived;
 mod playing;
 mod scenes;
 
+use derived::{derived, first_panel, is_fixed, peers, wanted_follow_up};
+use locksim_analysis::quiz::Answer;
+use locksim_model::{Duration, Time};
+use locksim_params::presets::{Pick, Picker};
+use locksim_params::{Chain, Params, Query, Quiz, Subject, View};
+use locksim_view::course::Position;
+use locksim_view::diagram::{
+    Held, Picture, Place, Playhead, Question, Scene, Shown, Story, TimeAxis,
+};
+use locksim_view::text::{Verdict, sentence, why_unavailable};
+use scenes::Scenes;
+
 use super::browser;
 use super::next::Deferred;
 use super::player::Player;
 use super::requests::FollowUpTo;
 use super::worker::Replies;
-use derived::{derived, first_panel, is_fixed, peers, wanted_follow_up};
-use scenes::Scenes;
-
-use crate::analysis::quiz::Answer;
-use crate::course::Position;
-use crate::link::presets::{Pick, Picker};
-use crate::link::{Chain, Params, Query, Quiz, Subject, View};
-use crate::picture::{Held, Picture, Place, Playhead, Question, Scene, Shown, Story, TimeAxis};
-use crate::sim::{Duration, Time};
-use crate::text::{Verdict, sentence, why_unavailable};
 
 /// The width of the picture until it is measured, in pixels.
 const FIRST_WIDTH: f64 = 1_080.0;

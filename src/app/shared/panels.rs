@@ -1,14 +1,14 @@
 //! The row of buttons below the verdict, and the panel that each of them opens.
 
 use leptos::prelude::*;
+use locksim_params::{options, schema};
+use locksim_view::diagram::Place;
 
 use super::page::{Page, Panel};
 use super::steps::Steps;
 use super::{browser, compare};
 use crate::app::lazy::{Chunk, Lazy};
 use crate::app::simulator::present;
-use crate::link::{options, schema};
-use crate::picture::Place;
 
 /// Whether a figure has any of the buttons.
 pub fn has_any(page: Page) -> bool {

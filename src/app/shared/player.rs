@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use locksim_view::diagram::Scene;
+use locksim_view::text::Verdict;
 
 use super::browser;
-use crate::picture::Scene;
-use crate::text::Verdict;
 
 /// How long each turning point is shown to readers who do not want motion.
 const STILL: Duration = Duration::from_millis(2_200);

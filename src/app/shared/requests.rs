@@ -1,10 +1,11 @@
 //! What a page with a run asks a worker.
 
+use locksim_analysis::Run;
+use locksim_params::{Params, Query};
+use locksim_view::diagram::{FollowUp, Runs};
+use locksim_view::text::Verdict;
+
 use super::worker::Request;
-use crate::analysis::Run;
-use crate::link::{Params, Query};
-use crate::picture::{FollowUp, Runs};
-use crate::text::Verdict;
 
 /// What stands in the place of a verdict until it has come.
 pub const AT_WORK: &str = "Working out this run …";

@@ -2,17 +2,17 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-
-use super::browser;
-use super::page::{Change, Page};
-use crate::link::presets::Pick;
-use crate::link::{Key, Notice, Params, Query, Scenario, Value, policies, schema};
-use crate::sim::{Policy, ServiceKind, WorkloadKind};
-use crate::text::{
+use locksim_model::{Policy, ServiceKind, WorkloadKind};
+use locksim_params::presets::Pick;
+use locksim_params::{Key, Notice, Params, Query, Scenario, Value, policies, schema};
+use locksim_view::text::{
     after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
     premise, receiver_name, scenario_choice, service_name, then, why_unavailable, workload_clause,
     workload_name,
 };
+
+use super::browser;
+use super::page::{Change, Page};
 
 /// The sentence above the picture. In another page it is about the lease alone, unless its author lets
 /// readers change more.
@@ -220,7 +220,7 @@ pub fn Length(page: Page, key: &'static Key, label: &'static str) -> impl IntoVi
     let step = move |by: i32| {
         let now = page.query.get_untracked();
         let length = (key.get)(&now).length().unwrap_or_default();
-        let half = crate::sim::Duration::from_millis(500);
+        let half = locksim_model::Duration::from_millis(500);
         let next = if by < 0 { length.saturating_sub(half) } else { length + half };
         set(page, Change::Adjustment(key.name), key, &next.to_string());
     };

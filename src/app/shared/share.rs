@@ -2,6 +2,10 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_model::{Duration, Time};
+use locksim_params::{Query, View};
+use locksim_view::diagram;
+use locksim_view::diagram::{Place, Theme, export};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
@@ -11,10 +15,6 @@ use super::clipboard::copy;
 use super::download::{blob, download, png};
 use super::embed::Embed;
 use super::page::{Change, Page, Panel};
-use crate::link::{Query, View};
-use crate::picture;
-use crate::picture::{Place, Theme, export};
-use crate::sim::{Duration, Time};
 
 /// The files that one can have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -40,12 +40,12 @@ impl File {
     async fn make(self, page: Page, link: &str) -> Result<Blob, &'static str> {
         let (scene, query) = (page.scene.get_untracked(), page.query.get_untracked());
         let (text, kind) = match self {
-            File::Png => return png(&picture::plain(&scene, None)).await,
+            File::Png => return png(&diagram::plain(&scene, None)).await,
             File::Svg => {
-                (picture::file(&picture::plain(&scene, None), Theme::Light), "image/svg+xml")
+                (diagram::file(&diagram::plain(&scene, None), Theme::Light), "image/svg+xml")
             }
             File::Poster => {
-                (picture::file(&picture::poster(&scene, link), Theme::Light), "image/svg+xml")
+                (diagram::file(&diagram::poster(&scene, link), Theme::Light), "image/svg+xml")
             }
             File::Json => (export::json(&scene.run, &query.print()), "application/json"),
             File::Log => (export::log(&query, link), "text/plain;charset=utf-8"),

@@ -2,12 +2,12 @@
 //! Ctrl+Z takes the last change back.
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
 use wasm_bindgen::JsCast as _;
 
 use super::browser;
 use super::page::Page;
 use crate::app::simulator::present;
-use crate::picture::Place;
 
 /// Where keys have a meaning of their own.
 const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";

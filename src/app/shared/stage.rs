@@ -2,12 +2,12 @@
 
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_view::diagram::{BeatKind, HandleKind};
 
 use super::browser;
 use super::canvas::Canvas;
 use super::handles::Handle;
 use super::page::Page;
-use crate::picture::{BeatKind, HandleKind};
 
 /// The width at which a presented picture is drawn, in pixels. It is then enlarged to the screen.
 const SLIDE: f64 = 760.0;
@@ -85,7 +85,7 @@ pub fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
 /// The picture in several widths, of which the style sheet shows one, until the program is there.
 #[cfg(feature = "ssr")]
 fn stills(page: Page) -> impl IntoView {
-    use crate::picture::{Place, svg};
+    use locksim_view::diagram::{Place, svg};
 
     let (scene, question) = (page.scene.get_untracked(), page.question());
     let label = page.spoken();

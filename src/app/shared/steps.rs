@@ -1,13 +1,13 @@
 //! The steps below the picture: the moments of the story, or all steps.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::{Beat, BeatKind};
+use locksim_view::text::seconds;
 
 use super::browser;
 use super::page::Page;
 use crate::app::lazy::{Chunk, Lazy};
-use crate::picture::{Beat, BeatKind};
-use crate::sim::Time;
-use crate::text::seconds;
 
 /// The moments of the story, with a button for all steps.
 #[component]

@@ -1,11 +1,11 @@
 //! The lesson around a run: its chapter, what it teaches, and the summary.
 
 use leptos::prelude::*;
+use locksim_view::course::{NUMBERED, Position, TAKEAWAYS};
+use locksim_view::text::Button;
 
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
-use crate::course::{NUMBERED, Position, TAKEAWAYS};
-use crate::text::Button;
 
 /// The words on the next button at a stop.
 pub fn button(stop: Position) -> Button {

@@ -1,12 +1,12 @@
 //! A small figure that plays a run beside a text.
 
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::diagram::{Place, Story};
 
 use crate::app::shared::caption::PlayButton;
 use crate::app::shared::page::Page;
 use crate::app::shared::stage::Stage;
-use crate::link::Query;
-use crate::picture::{Place, Story};
 
 /// A run, told in a sentence and shown in a small picture.
 #[component]

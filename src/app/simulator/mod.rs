@@ -7,11 +7,11 @@ pub mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
 
 use super::shared::caption::Printed;
 use super::shared::panels::Panels;
 use super::{Story, open};
-use crate::picture::Place;
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
 #[component]

@@ -1,10 +1,10 @@
 //! The run as slides for a lecture. The style sheet lays them out.
 
 use leptos::prelude::*;
+use locksim_view::course::Position;
 
 use crate::app::shared::page::Page;
 use crate::app::shared::{browser, next};
-use crate::course::Position;
 
 /// Fills the screen, and shows the beginning of the story.
 pub fn enter(page: Page) {

@@ -2,6 +2,8 @@
 //! The program replaces a section when a reader first uses it.
 
 use leptos::prelude::*;
+use locksim_check::query::CheckQuery;
+use locksim_params::{Inquiry, Params, Query, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
@@ -9,8 +11,6 @@ use super::live::Live;
 use crate::app::lazy::{Chunk, load};
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
-use crate::link::check::CheckQuery;
-use crate::link::{Inquiry, Params, Query, ThemeChoice};
 
 /// The small figures beside the article that show runs of their own by now.
 type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;

@@ -1,17 +1,17 @@
 //! Every lock in every scenario: what becomes of the data without a check, and with one.
 
 use leptos::prelude::*;
+use locksim_analysis::table::{Classes, best_check, column, has_usual_lengths, rows, settings};
+use locksim_model::{OutcomeClass, Policy, ServiceKind};
+use locksim_params::{Params, Query, Scenario};
+use locksim_view::text::{
+    capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
+};
 
 use super::live::Live;
-use crate::analysis::table::{Classes, best_check, column, has_usual_lengths, rows, settings};
 use crate::app::shared::browser;
 use crate::app::shared::page::Page;
 use crate::app::shared::time_slicing::{STEPS, Slices};
-use crate::link::{Params, Query, Scenario};
-use crate::sim::{OutcomeClass, Policy, ServiceKind};
-use crate::text::{
-    capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
-};
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
+use locksim_conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
+use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_params::Params;
+use locksim_params::library::Library;
+use locksim_view::text::service_name;
 
 use super::{range, seconds};
-use crate::conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
-use crate::library::Library;
-use crate::link::Params;
-use crate::sim::{ServiceKind, WorkloadKind};
-use crate::text::service_name;
 
 /// A section of the page about real servers.
 #[derive(Template)]

@@ -1,10 +1,8 @@
 //! Tests of `src/analysis/diagnosis.rs`.
 
-use lock_simulator::analysis::diagnose;
-use lock_simulator::analysis::diagnosis::{suspects, without};
-use lock_simulator::sim::{
-    EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind,
-};
+use locksim_analysis::diagnose;
+use locksim_analysis::diagnosis::{suspects, without};
+use locksim_model::{EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind};
 
 use crate::support::{Played, any_setups, link, linked, run, sample, sweep};
 

@@ -1,13 +1,14 @@
 //! The first difference between two runs.
 
-use crate::support::{custom_setups, setups};
-use lock_simulator::analysis::Run;
-use lock_simulator::analysis::comparison::{Difference, first_difference};
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::ServiceKind;
-use lock_simulator::text::comparison::parting;
-use lock_simulator::text::{clock, log};
+use locksim_analysis::Run;
+use locksim_analysis::comparison::{Difference, first_difference};
+use locksim_model::ServiceKind;
+use locksim_params::{Params, Query};
+use locksim_view::text::comparison::parting;
+use locksim_view::text::{clock, log};
 use proptest::prelude::*;
+
+use crate::support::{custom_setups, setups};
 
 fn any_setup() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL)]

@@ -1,9 +1,9 @@
 //! The faults of a run, changed by hand. The run is still possible after each change.
 
-use lock_simulator::analysis::editor::{FaultTimes, next_fault};
-use lock_simulator::link::{Params, Query, Scenario};
-use lock_simulator::picture::{nearest, slide};
-use lock_simulator::sim::{Duration, ServiceKind, Trace};
+use locksim_analysis::editor::{FaultTimes, next_fault};
+use locksim_model::{Duration, ServiceKind, Trace};
+use locksim_params::{Params, Query, Scenario};
+use locksim_view::diagram::{nearest, slide};
 
 fn times(link: &str) -> FaultTimes {
     let (query, notices) = Query::parse(link);

@@ -1,12 +1,12 @@
 //! Faults as sentences: each of their words can be changed, and every choice leads to a possible
 //! run.
 
-use lock_simulator::analysis::editor::{
+use locksim_analysis::editor::{
     FaultTimes, Word, next_fault, pressed, reworded, sentence, victims,
 };
-use lock_simulator::link::{Params, Query, faults};
-use lock_simulator::sim::{ClientId, Duration, Node, ServerId, Time};
-use lock_simulator::text::editor::{press_hint, what_happens};
+use locksim_model::{ClientId, Duration, Node, ServerId, Time};
+use locksim_params::{Params, Query, faults};
+use locksim_view::text::editor::{press_hint, what_happens};
 
 fn times(link: &str) -> FaultTimes {
     FaultTimes::of(Query::parse(link).0.params.settled())

@@ -1,12 +1,12 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
-use lock_simulator::analysis::limits::{Limit, Limits, Loss, NoLimit};
-use lock_simulator::analysis::search::Search;
-use lock_simulator::link::{Bounds, Params, Query, Starts};
-use lock_simulator::sim::{
+use locksim_analysis::limits::{Limit, Limits, Loss, NoLimit};
+use locksim_analysis::search::Search;
+use locksim_model::{
     Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, OutcomeClass,
     Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
 };
+use locksim_params::{Bounds, Params, Query, Starts};
 use proptest::prelude::any;
 
 use crate::support::{

@@ -2,13 +2,11 @@
 
 use std::mem::discriminant;
 
-use lock_simulator::analysis::moment::{
-    FaultMoment, Meaning, Moment, TurnMoment, Waking, WorkMoment,
-};
-use lock_simulator::analysis::{Run, moments};
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Ended, EventKind, FaultKind, ServiceKind};
-use lock_simulator::text::{Voice, log, say};
+use locksim_analysis::moment::{FaultMoment, Meaning, Moment, TurnMoment, Waking, WorkMoment};
+use locksim_analysis::{Run, moments};
+use locksim_model::{Ended, EventKind, FaultKind, ServiceKind};
+use locksim_params::Query;
+use locksim_view::text::{Voice, log, say};
 
 use crate::support::{any_setups, sample, sweep};
 

@@ -1,8 +1,8 @@
 //! The button below a verdict does what it says, and makes nothing else worse.
 
-use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Run, next_step};
-use lock_simulator::link::Params;
+use locksim_analysis::{Run, next_step};
+use locksim_check::next_step::NextStep;
+use locksim_params::Params;
 
 use crate::support::{linked, run, seconds};
 

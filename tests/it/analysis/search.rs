@@ -1,10 +1,11 @@
 //! What searches find, and what they do not.
 
+use locksim_analysis::search::{Findings, Scope, Search, SearchProgress};
+use locksim_model::{Duration, Outcome, Policy, Property, ServiceKind};
+use locksim_params::{Bounds, Kinds, Params, Query, Renewal};
+use locksim_view::text::search::bounds_in_words;
+
 use crate::support::{seconds, services_and_policies, sweep, with_tokens};
-use lock_simulator::analysis::search::{Findings, Scope, Search, SearchProgress};
-use lock_simulator::link::{Bounds, Kinds, Params, Query, Renewal};
-use lock_simulator::sim::{Duration, Outcome, Policy, Property, ServiceKind};
-use lock_simulator::text::search::bounds_in_words;
 
 fn bounds(text: &str) -> Bounds {
     Bounds::read(text).expect("the test's bounds are possible")

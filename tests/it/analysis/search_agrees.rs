@@ -1,10 +1,11 @@
 //! Compares the search with trying all schedules one by one.
 
+use locksim_analysis::search::{Scope, Search, SearchAnswer, base};
+use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
+use locksim_params::{Bounds, Kinds, Params, Query};
+
 use crate::support::schedules::{Tried, size, try_all};
 use crate::support::{A, any_setups, link, linked, sample, search_bases, sweep};
-use lock_simulator::analysis::search::{Scope, Search, SearchAnswer, base};
-use lock_simulator::link::{Bounds, Kinds, Params, Query};
-use lock_simulator::sim::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
 
 /// A run with few steps.
 fn small(link: &str) -> Params {

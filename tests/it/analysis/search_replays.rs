@@ -2,12 +2,13 @@
 
 use std::cell::Cell;
 
-use crate::support::{custom_setups, setups, sweep};
-use lock_simulator::analysis::search::{Scope, Search, base};
-use lock_simulator::link::{Bounds, Kinds, Params, Query};
-use lock_simulator::sim::{FaultKind, Outcome, Property, ServiceKind};
+use locksim_analysis::search::{Scope, Search, base};
+use locksim_model::{FaultKind, Outcome, Property, ServiceKind};
+use locksim_params::{Bounds, Kinds, Params, Query};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
+
+use crate::support::{custom_setups, setups, sweep};
 
 fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![1 => setups(), 3 => custom_setups(ServiceKind::ALL)]

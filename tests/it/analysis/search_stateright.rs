@@ -1,12 +1,11 @@
 //! Compares the search with a model checker.
 
-use crate::support::{model, sweep};
-
-use crate::support::{search_bases, seconds, services_and_policies};
-use lock_simulator::analysis::search::Search;
-use lock_simulator::link::{Bounds, Kinds, Params, Query, Scenario};
-use lock_simulator::sim::{Duration, Property, ServiceKind};
+use locksim_analysis::search::Search;
+use locksim_model::{Duration, Property, ServiceKind};
+use locksim_params::{Bounds, Kinds, Params, Query, Scenario};
 use model::{COMPARED, Checked, GOES_WRONG, Schedules};
+
+use crate::support::{model, search_bases, seconds, services_and_policies, sweep};
 
 /// Asserts that both agree on whether some run goes wrong.
 fn assert_agree(params: Params, bounds: Bounds) -> Checked {

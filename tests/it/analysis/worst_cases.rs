@@ -1,10 +1,8 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
-use lock_simulator::analysis::limits::Limits;
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{
-    Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time,
-};
+use locksim_analysis::limits::Limits;
+use locksim_model::{Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time};
+use locksim_params::{Params, Query};
 use proptest::prelude::any;
 
 use super::limits::{costs_the_lock, tried_length};
@@ -67,7 +65,7 @@ fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
     let longest = Limits::of(&lock).takeover.length.expect("B takes over");
     assert!((millis(23_800)..millis(24_100)).contains(&longest), "{longest}");
     assert!(
-        lock_simulator::text::limits::caveats(&lock)
+        locksim_view::text::limits::caveats(&lock)
             .any(|it| it.contains("leaves out the waiter’s jitter"))
     );
 }

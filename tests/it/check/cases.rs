@@ -1,12 +1,10 @@
 //! Problems that engineers have, and what the check has to say to them.
 
-use lock_simulator::analysis::adviser::{
-    Need, Reason, Risk, Verdict, advise, settings_for, tradeoffs,
-};
-use lock_simulator::analysis::limits::NoLimit;
-use lock_simulator::link::{Params, Query, Renewal};
-use lock_simulator::sim::{Duration, OutcomeClass, Policy};
-use lock_simulator::text::check::Answer;
+use locksim_analysis::limits::NoLimit;
+use locksim_check::adviser::{Need, Reason, Risk, Verdict, advise, settings_for, tradeoffs};
+use locksim_check::text::Answer;
+use locksim_model::{Duration, OutcomeClass, Policy};
+use locksim_params::{Params, Query, Renewal};
 
 use super::{advice, proposed, query, said};
 use crate::support::{linked, millis, run, seconds};

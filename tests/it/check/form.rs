@@ -1,12 +1,12 @@
 //! The link and the form of the check, and the field that takes a message.
 
-use lock_simulator::library::{Library, SymptomId};
-use lock_simulator::link::check::{CheckQuery, Length};
-use lock_simulator::link::{KEYS, Key, Query};
-use lock_simulator::text::check::Answer;
-use lock_simulator::text::check::form::{Form, Input, Missing};
-use lock_simulator::text::check::lookup::look_up;
-use lock_simulator::text::check::symptoms::{Likelihood, symptom_words};
+use locksim_check::query::{CheckQuery, Length};
+use locksim_check::text::Answer;
+use locksim_check::text::form::{Form, Input, Missing};
+use locksim_check::text::lookup::look_up;
+use locksim_check::text::symptoms::{Likelihood, symptom_words};
+use locksim_params::library::{Library, SymptomId};
+use locksim_params::{KEYS, Key, Query};
 
 use super::{advice, checks, query};
 use crate::support::sweep;

@@ -4,12 +4,13 @@ mod cases;
 mod form;
 pub mod properties;
 
-use lock_simulator::analysis::adviser::{Advice, advise};
-use lock_simulator::library::LibraryId;
-use lock_simulator::link::check::{CheckQuery, Guards, Needs, usual_lock};
-use lock_simulator::link::{Params, Pool, Renewal, Shutdown};
-use lock_simulator::sim::{Duration, Policy, ServiceKind, WorkloadKind};
-use lock_simulator::text::check::Answer;
+use locksim_check::adviser::{Advice, advise};
+use locksim_check::query::{CheckQuery, Needs, usual_lock};
+use locksim_check::text::Answer;
+use locksim_model::{Duration, Policy, ServiceKind, WorkloadKind};
+use locksim_params::library::LibraryId;
+use locksim_params::{Params, Pool, Renewal, Shutdown};
+use locksim_view::Resource;
 use proptest::option;
 use proptest::prelude::{Strategy, any};
 use proptest::sample::select;
@@ -55,7 +56,7 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
         (select(WorkloadKind::ALL), select(Policy::ALL), any::<[bool; 3]>()),
     );
     let needs = (
-        option::of(select(Guards::ALL)),
+        option::of(select(Resource::ALL)),
         lengths(&[100, 1_000, 4_000, 13_000, 40_000, 200_000]),
         option::of(lengths(&[0, 1_000, 3_500, 12_000, 30_000])),
         option::of(lengths(&[0, 2_000, 20_000])),

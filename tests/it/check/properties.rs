@@ -2,14 +2,14 @@
 
 use std::sync::LazyLock;
 
-use lock_simulator::analysis::adviser::{Advice, Need, Reason, Verdict, advise};
-use lock_simulator::analysis::limits::covers;
-use lock_simulator::analysis::search::{Search, SearchAnswer};
-use lock_simulator::link::check::{CheckQuery, Length};
-use lock_simulator::link::{Bounds, Kinds, Params, Pool, Query, parse_seconds};
-use lock_simulator::sim::{Duration, FaultKind, Policy, Property};
-use lock_simulator::text::check::Answer;
-use lock_simulator::text::check::form::Input;
+use locksim_analysis::limits::covers;
+use locksim_analysis::search::{Search, SearchAnswer};
+use locksim_check::adviser::{Advice, Need, Reason, Verdict, advise};
+use locksim_check::query::{CheckQuery, Length};
+use locksim_check::text::Answer;
+use locksim_check::text::form::Input;
+use locksim_model::{Duration, FaultKind, Policy, Property};
+use locksim_params::{Bounds, Kinds, Params, Pool, Query, parse_seconds};
 
 use super::checks;
 use crate::support::{B, run, seconds, sweep};
@@ -172,7 +172,7 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
             let is_in_code =
                 setting.field.is_none() || diff.contains(&printed) && program.contains(&printed);
             is_in_code
-                && [printed, lock_simulator::text::exact(length)]
+                && [printed, locksim_view::text::exact(length)]
                     .iter()
                     .any(|it| titles.contains(&format!("to {it}")))
         });

@@ -1,7 +1,7 @@
 //! `locksim search`.
 
-use lock_simulator::link::Query;
-use lock_simulator::sim::Outcome;
+use locksim_model::Outcome;
+use locksim_params::Query;
 use serde_json::Value;
 
 use super::{json, locksim, printed, text};

@@ -3,15 +3,13 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use lock_simulator::analysis::limits::{Limit, Limits, covers};
-use lock_simulator::conformance::clients::{
-    Action, Case, Measurement, Prediction, Timeline, tolerance,
-};
-use lock_simulator::conformance::plan;
-use lock_simulator::conformance::sources::Sources;
-use lock_simulator::library::Library;
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{FaultKind, OutageForm, Start, WorkloadKind};
+use locksim_analysis::limits::{Limit, Limits, covers};
+use locksim_conformance::clients::{Action, Case, Measurement, Prediction, Timeline, tolerance};
+use locksim_conformance::plan;
+use locksim_conformance::sources::Sources;
+use locksim_model::{FaultKind, OutageForm, Start, WorkloadKind};
+use locksim_params::library::Library;
+use locksim_params::{Params, Query};
 
 use crate::support::{A, at, millis, seconds};
 

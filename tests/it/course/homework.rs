@@ -1,6 +1,6 @@
 //! Links as students hand them in.
 
-use lock_simulator::course::submissions;
+use locksim_view::course::submissions;
 
 const ONE: &str = "exercise=1&pause=9";
 const TWO: &str = "exercise=8&service=redlock&scenario=custom&faults=crash:A:1,crash:B:2";

@@ -1,11 +1,9 @@
 //! The lesson, and what its pictures explain.
 
-use lock_simulator::analysis::Run;
-use lock_simulator::course::{CHAPTERS, Chapter, NUMBERED, Position};
-use lock_simulator::link::{Query, Quiz, Subject};
-use lock_simulator::picture::{
-    Form, Place, Question, Scene, Shape, Shown, Story, View, axis, draw,
-};
+use locksim_analysis::Run;
+use locksim_params::{Query, Quiz, Subject};
+use locksim_view::course::{CHAPTERS, Chapter, NUMBERED, Position};
+use locksim_view::diagram::{Form, Place, Question, Scene, Shape, Shown, Story, View, axis, draw};
 
 use crate::picture::layout::flaw;
 use crate::support::{any_setups, link, linked, sample, sweep};

@@ -4,10 +4,10 @@ mod homework;
 mod lesson;
 mod veil;
 
-use lock_simulator::course::{EXERCISES, Exercise, Goal, Grade, Grading};
-use lock_simulator::link::Query;
-use lock_simulator::picture::{Place, Scene};
-use lock_simulator::sim::{Ended, EventKind, Outcome};
+use locksim_model::{Ended, EventKind, Outcome};
+use locksim_params::Query;
+use locksim_view::course::{EXERCISES, Exercise, Goal, Grade, Grading};
+use locksim_view::diagram::{Place, Scene};
 
 use crate::support::{A, has, run};
 

@@ -1,10 +1,10 @@
 //! What a run shows behind the veil.
 
-use lock_simulator::analysis::Run;
-use lock_simulator::link::{Params, Query, View};
-use lock_simulator::picture::{Place, Scene};
-use lock_simulator::sim::{Duration, EventKind, Time};
-use lock_simulator::text::{log_text, sentence};
+use locksim_analysis::Run;
+use locksim_model::{Duration, EventKind, Time};
+use locksim_params::{Params, Query, View};
+use locksim_view::diagram::{Place, Scene};
+use locksim_view::text::{log_text, sentence};
 
 use crate::picture::layout::flaw;
 use crate::support::{A, any_setups, link, millis, sample, sweep};

@@ -1,8 +1,8 @@
 //! The model's client does what its library does. `conformance/clients.json` has the real runs.
 
-use lock_simulator::analysis::limits::{Limits, NoLimit, covers};
-use lock_simulator::link::Params;
-use lock_simulator::sim::{Duration, EventKind, GaveUp, OutageForm, OutcomeClass};
+use locksim_analysis::limits::{Limits, NoLimit, covers};
+use locksim_model::{Duration, EventKind, GaveUp, OutageForm, OutcomeClass};
+use locksim_params::Params;
 
 use super::query;
 use crate::check::proposed;

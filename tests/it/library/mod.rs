@@ -3,12 +3,12 @@
 mod clients;
 mod programs;
 
-use lock_simulator::analysis::adviser::settings_for;
-use lock_simulator::analysis::limits::Limits;
-use lock_simulator::library::{Library, LibraryId};
-use lock_simulator::link::{Query, swapped};
-use lock_simulator::text::library::why_refused;
-use lock_simulator::text::limits::caveats;
+use locksim_analysis::limits::Limits;
+use locksim_check::adviser::settings_for;
+use locksim_params::library::{Library, LibraryId};
+use locksim_params::{Query, swapped};
+use locksim_view::text::library::why_refused;
+use locksim_view::text::limits::caveats;
 
 use crate::check::proposed;
 use crate::support::seconds;

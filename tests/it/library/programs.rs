@@ -1,9 +1,9 @@
 //! The entries, and the code that the page prints from their programs.
 
-use lock_simulator::library::{Library, LibraryId};
-use lock_simulator::link::{KEYS, Params};
-use lock_simulator::sim::Outcome;
-use lock_simulator::text::library::printed;
+use locksim_model::Outcome;
+use locksim_params::library::{Library, LibraryId};
+use locksim_params::{KEYS, Params};
+use locksim_view::text::library::printed;
 
 use super::query;
 

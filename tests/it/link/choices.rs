@@ -1,13 +1,13 @@
 //! The choices in the sentence, and what the sentence says of a link.
 
-use lock_simulator::analysis::Run;
-use lock_simulator::analysis::diagnosis::{Cause, diagnose, without};
-use lock_simulator::course::Position;
-use lock_simulator::library::LibraryId;
-use lock_simulator::link::presets::{Pick, Picker};
-use lock_simulator::link::{KEYS, Key, Params, Query, Scenario, schema};
-use lock_simulator::sim::{ServiceKind, WorkloadKind};
-use lock_simulator::text::sentence;
+use locksim_analysis::Run;
+use locksim_analysis::diagnosis::{Cause, diagnose, without};
+use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_params::library::LibraryId;
+use locksim_params::presets::{Pick, Picker};
+use locksim_params::{KEYS, Key, Params, Query, Scenario, schema};
+use locksim_view::course::Position;
+use locksim_view::text::sentence;
 use proptest::prelude::*;
 
 use crate::support::{any_setups, link, sample, sweep};

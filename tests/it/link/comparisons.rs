@@ -1,14 +1,13 @@
 //! Comparing a run with another one: how links say it, and which other runs are offered.
 
-use crate::support::{custom_setups, setups};
-use lock_simulator::link::{
+use locksim_model::{ClientId, Duration, Event, EventKind, FaultList, Policy, ServiceKind, Trace};
+use locksim_params::{
     Against, Ask, Controls, KEYS, Key, Kind, LONGEST_PRINTED, Notice, Params, Query, Quiz,
     Scenario, Starts, Subject, Value, View, control_names, other_service, ranges, schema,
 };
-use lock_simulator::sim::{
-    ClientId, Duration, Event, EventKind, FaultList, Policy, ServiceKind, Trace,
-};
 use proptest::prelude::*;
+
+use crate::support::{custom_setups, setups};
 
 /// A query with another run to compare with, unless both runs are the same.
 fn beside(run: &Params, other: &Params) -> Query {
@@ -77,9 +76,9 @@ proptest! {
                 continue;
             }
             prop_assert_eq!(offered.params.settled(), run, "{:?}", against);
-            let swapped = lock_simulator::link::swapped(&offered).expect("there are two");
+            let swapped = locksim_params::swapped(&offered).expect("there are two");
             prop_assert_eq!(swapped.setup(), offered.other().expect("there are two").setup());
-            let back = lock_simulator::link::swapped(&swapped).expect("there are two");
+            let back = locksim_params::swapped(&swapped).expect("there are two");
             prop_assert_eq!(happenings(&back), happenings(&offered), "{:?}", against);
         }
     }

@@ -1,13 +1,14 @@
 //! Links with any text: reading them never fails, and a printed query is read back as the same.
 
-use crate::support::{custom_setups, setups};
-use lock_simulator::library::LibraryId;
-use lock_simulator::link::{
+use locksim_model::{Duration, ServiceKind, Trace};
+use locksim_params::library::LibraryId;
+use locksim_params::{
     Ask, Controls, KEYS, Kind, LONGEST, Notice, Params, Query, Quiz, Scenario, Subject,
     ThemeChoice, View, control_names,
 };
-use lock_simulator::sim::{Duration, ServiceKind, Trace};
 use proptest::prelude::*;
+
+use crate::support::{custom_setups, setups};
 
 /// Checks what must be true of every text.
 fn check(text: &str) -> Result<(), TestCaseError> {
@@ -360,7 +361,7 @@ fn an_old_link_to_the_map_opens_its_run_with_a_notice() {
 fn the_documents_name_every_kind_of_fault() {
     let (links, commands) =
         (include_str!("../../../docs/links.md"), include_str!("../../../docs/command-line.md"));
-    for kind in lock_simulator::sim::FaultKind::ALL {
+    for kind in locksim_model::FaultKind::ALL {
         let (word, _) = kind.rules().example.split_once(':').expect("it has a target");
         assert!(links.contains(&format!("`{word}:")), "docs/links.md lacks {word}");
         assert!(commands.contains(kind.word()), "docs/command-line.md lacks {}", kind.word());

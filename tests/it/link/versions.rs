@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use lock_simulator::link::{KEYS, Key, Query};
-use lock_simulator::sim::Outcome;
+use locksim_model::Outcome;
+use locksim_params::{KEYS, Key, Query};
 
 /// Links of every kind, as they may stand in pages that nobody will ever change.
 const LINKS: &[&str] = &[

@@ -1,7 +1,7 @@
 //! What other pages are given: snippets.
 
-use lock_simulator::link::{Query, Subject, ThemeChoice};
-use lock_simulator::picture::embed::{
+use locksim_params::{Query, Subject, ThemeChoice};
+use locksim_view::diagram::embed::{
     Choices, Freedom, Host, address, file, height, single_file, snippet,
 };
 
@@ -83,7 +83,7 @@ fn an_iframe_is_lazy_and_has_a_title_and_room_for_its_run() {
 fn a_usual_run_is_420_px_high_unless_five_servers_need_lanes_or_its_sentence_another_line() {
     for (name, preset) in lock_simulator::site::presets() {
         let has_lanes = ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
-        let has_line = !lock_simulator::text::circumstances(&preset.params).is_empty();
+        let has_line = !locksim_view::text::circumstances(&preset.params).is_empty();
         let wanted = match (has_lanes, has_line) {
             (true, _) => 500..=500,
             (false, true) => 440..=450,

@@ -1,16 +1,16 @@
 //! Files that a run can be saved to, and opening them again.
 
-use crate::support::{custom_setups, setups};
-use lock_simulator::analysis::Run;
-use lock_simulator::link::{Query, ThemeChoice, View};
-use lock_simulator::picture;
-use lock_simulator::picture::export;
-use lock_simulator::picture::export::{LONGEST, file_name, open};
-use lock_simulator::picture::{Place, Scene, Theme};
-use lock_simulator::sim::{Duration, ServiceKind};
-use lock_simulator::text::log_text;
+use locksim_analysis::Run;
+use locksim_model::{Duration, ServiceKind};
+use locksim_params::{Query, ThemeChoice, View};
+use locksim_view::diagram;
+use locksim_view::diagram::export::{LONGEST, file_name, open};
+use locksim_view::diagram::{Place, Scene, Theme, export};
+use locksim_view::text::log_text;
 use proptest::prelude::*;
 use serde_json::json;
+
+use crate::support::{custom_setups, setups};
 
 const REDLOCK: &str = "service=redlock&scenario=clock-jump&clients=5";
 
@@ -148,8 +148,8 @@ proptest! {
     ) {
         let query = Query { params: given, view: Query::default().view };
         let href = address(&query);
-        let poster = picture::poster(&picture::Scene::new(given), &href);
-        let svg = picture::file(&poster, picture::Theme::Light);
+        let poster = diagram::poster(&diagram::Scene::new(given), &href);
+        let svg = diagram::file(&poster, diagram::Theme::Light);
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
         prop_assert!(export::log(&query, &href).starts_with(&href));
     }
@@ -163,6 +163,6 @@ fn a_run_that_was_saved_with_the_map_open_is_still_opened() {
 #[test]
 fn a_saved_picture_says_what_its_run_is() {
     let scene = Scene::of(&Query::default(), Place::Page);
-    let svg = picture::file(&picture::plain(&scene, None), Theme::Light);
+    let svg = diagram::file(&diagram::plain(&scene, None), Theme::Light);
     assert!(svg.contains("With etcd, A freezes for 8"));
 }

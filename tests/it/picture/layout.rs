@@ -1,17 +1,17 @@
 //! Picture and story over random runs.
 
-use crate::support::{custom_setups, long_setups, sample, setups, sweep, workload_setups};
-use lock_simulator::analysis::next_step::{Benefit, NextStep};
-use lock_simulator::analysis::{Run, explain, next_step};
-use lock_simulator::link::check::Guards;
-use lock_simulator::link::{Params, Query};
-use lock_simulator::picture;
-use lock_simulator::picture::{Form, Ink, Picture, Scene, Shape, Story, Text, View};
-use lock_simulator::sim::{Policy, ServiceKind};
-use lock_simulator::text::{log, verdict};
+use locksim_analysis::{Run, explain, next_step};
+use locksim_check::next_step::{Benefit, NextStep};
+use locksim_model::{Policy, ServiceKind};
+use locksim_params::{Params, Query};
+use locksim_view::diagram::{Form, Ink, Picture, Scene, Shape, Story, Text, View};
+use locksim_view::text::{log, verdict};
+use locksim_view::{Resource, diagram};
 use proptest::prelude::{Strategy, prop_oneof};
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+use crate::support::{custom_setups, long_setups, sample, setups, sweep, workload_setups};
 
 /// The widths in pixels at which a run is drawn, and the form at each.
 const SIZES: [(f64, Form); 7] = [
@@ -144,11 +144,11 @@ fn looks_well(run: &Run, story: &Story) -> Result<(), String> {
             has_handles: matches!(form, Form::Wide | Form::Phone),
             ..View::still(width, form)
         };
-        let axis = picture::axis(&[run], width, form);
+        let axis = diagram::axis(&[run], width, form);
         let moments = [0.35, 0.8].map(|part| story.moment(story.length * part, &axis));
         let moments = [None, Some(&moments[0]), Some(&moments[1])];
         for moment in moments {
-            let picture = picture::draw(run, &View { moment, ..still.clone() });
+            let picture = diagram::draw(run, &View { moment, ..still.clone() });
             if let Some(flaw) = flaw(&picture, moment.is_none()) {
                 let now = moment.map(|moment| moment.now);
                 return Err(format!("{form:?}, {width} px, at {now:?}: {flaw}"));
@@ -259,7 +259,7 @@ fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
             Ok(()),
             "{link}"
         );
-        let shapes = picture::draw(&run, &View::still(1_080.0, Form::Wide)).shapes.len();
+        let shapes = diagram::draw(&run, &View::still(1_080.0, Form::Wide)).shapes.len();
         let lines = log(&run).len();
         assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {link}");
     }
@@ -274,7 +274,7 @@ fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_on
         let guards = advice.query.guards();
         for picture in [288.0, 336.0, 700.0]
             .into_iter()
-            .flat_map(|width| picture::check::figures(&runs, guards, width))
+            .flat_map(|width| diagram::check::figures(&runs, guards, width))
         {
             let says = |word: &str| {
                 picture
@@ -284,7 +284,7 @@ fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_on
             };
             let is_file = ["line", "data", "mail", "Saved"].into_iter().any(says);
             assert!(
-                guards != Guards::Effect || says("Payments") && !is_file,
+                guards != Resource::Effect || says("Payments") && !is_file,
                 "{}",
                 advice.query.print()
             );

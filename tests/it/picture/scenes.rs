@@ -1,11 +1,11 @@
 //! However the page comes by a scene, it is the same one.
 
-use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Run, explain, explain_within, next_step};
-use lock_simulator::course::Position;
-use lock_simulator::link::Query;
-use lock_simulator::picture::{Action, Draft, FollowUp, Place, Runs, Scene};
-use lock_simulator::sim::Budget;
+use locksim_analysis::{Run, explain, explain_within, next_step};
+use locksim_check::next_step::NextStep;
+use locksim_model::Budget;
+use locksim_params::Query;
+use locksim_view::course::Position;
+use locksim_view::diagram::{Action, Draft, FollowUp, Place, Runs, Scene};
 
 use crate::support::{any_setups, link, sample, sweep};
 

@@ -1,9 +1,10 @@
 //! Clients that begin again when something has gone wrong.
 
+use locksim_analysis::Run;
+use locksim_model::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
+use locksim_view::diagram::Story;
+
 use crate::support::{A, B, PROMPT, ending, fates, linked};
-use lock_simulator::analysis::Run;
-use lock_simulator::picture::Story;
-use lock_simulator::sim::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
 
 /// How often clients begin again in a run.
 fn fresh_starts(trace: &Trace) -> usize {
@@ -41,8 +42,7 @@ fn a_client_begins_again_at_most_twice_and_never_after_a_confirmed_write() {
 #[test]
 fn events_say_which_attempt_they_belong_to() {
     let trace = linked("storage=fencing&again=on");
-    let writes =
-        trace.events.iter().filter(|event| event.actor == lock_simulator::sim::Node::Storage);
+    let writes = trace.events.iter().filter(|event| event.actor == locksim_model::Node::Storage);
     let attempts: Vec<_> = writes.map(|event| event.attempt).collect();
     assert_eq!(serde_json::json!(attempts), serde_json::json!([1, 1, 2]));
 }

@@ -1,9 +1,10 @@
 //! How a run ends, by the length of its pause.
 
-use crate::support::{PROMPT, PROMPT_QUEUES, millis, run, with_values};
 use OutcomeClass::{AtRisk, Corrupted, Protected, Safe};
-use lock_simulator::link::{Params, Renewal};
-use lock_simulator::sim::{OutcomeClass, Policy, ServiceKind};
+use locksim_model::{OutcomeClass, Policy, ServiceKind};
+use locksim_params::{Params, Renewal};
+
+use crate::support::{PROMPT, PROMPT_QUEUES, millis, run, with_values};
 
 /// The headlines for pauses from 0 to 9 s, each with the first pause in milliseconds that has it.
 /// Tries a pause every 10 ms. A does not renew its lease when it wakes up, so the lease alone

@@ -1,10 +1,11 @@
 //! The special rules of Chubby: the lock-delay, sequencers, jeopardy and grace.
 
+use locksim_model::{Ended, EventKind, OutcomeClass, Refusal, SpanKind, Time, Token, Trace};
+
 use crate::support::{
     A, B, Played, acquired, arrived, at, ended, ending, fates, first, granted, has, linked,
     overlap, seconds, spans_of, when, writes,
 };
-use lock_simulator::sim::{Ended, EventKind, OutcomeClass, Refusal, SpanKind, Time, Token, Trace};
 
 /// Whether two clients ever hold the lock, or may rely on it, at the same time.
 fn two_holders(trace: &Trace) -> bool {

@@ -1,11 +1,12 @@
 //! What the introduction to the subject claims, one claim after the other.
 
+use OutcomeClass::{Corrupted, Protected, Safe};
+use locksim_model::{ClientId, OutcomeClass, Policy, ServiceKind};
+use locksim_params::{Params, Query};
+
 use crate::support::{
     A, B, PROMPT, acquired, arrived, at, ending, fates, granted, linked, with_values,
 };
-use OutcomeClass::{Corrupted, Protected, Safe};
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{ClientId, OutcomeClass, Policy, ServiceKind};
 
 #[test]
 fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {

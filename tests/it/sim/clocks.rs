@@ -1,12 +1,11 @@
 //! Clocks that are set, at once and little by little, and leases to the microsecond.
 
+use locksim_model::{Duration, Ended, EventKind, GaveUp, OutcomeClass, Ppm, ServiceKind, Trace};
+use locksim_params::{Params, Scenario};
+
 use crate::support::{
     A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, has, linked, millis, run, seconds,
     when, with_tokens, with_values,
-};
-use lock_simulator::link::{Params, Scenario};
-use lock_simulator::sim::{
-    Duration, Ended, EventKind, GaveUp, OutcomeClass, Ppm, ServiceKind, Trace,
 };
 
 #[test]

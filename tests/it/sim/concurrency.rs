@@ -1,10 +1,10 @@
 //! Two jobs or two leaders at work at once are a harm, even if no data is lost.
 
-use lock_simulator::analysis::search::{Search, SearchAnswer};
-use lock_simulator::link::Bounds;
-use lock_simulator::sim::OutcomeClass::{Concurrent, Protected, Safe};
-use lock_simulator::sim::{Duration, EventKind, Span, SpanKind, Trace};
-use lock_simulator::text::log_text;
+use locksim_analysis::search::{Search, SearchAnswer};
+use locksim_model::OutcomeClass::{Concurrent, Protected, Safe};
+use locksim_model::{Duration, EventKind, Span, SpanKind, Trace};
+use locksim_params::Bounds;
+use locksim_view::text::log_text;
 
 use super::production::remedy;
 use crate::support::{link, linked, run, said, sample, spans_of, sweep, workload_setups};

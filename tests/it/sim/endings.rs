@@ -1,10 +1,8 @@
 //! A run ends when nothing new can happen, and a scenario is only a short way to write a run.
 
-use lock_simulator::link::{KEYS, Params, Query, Scenario, ranges};
-use lock_simulator::sim::{
-    Duration, Ending, Fault, Outcome, OutcomeClass, Property, Start, Time, Trace,
-};
-use lock_simulator::text::sentence;
+use locksim_model::{Duration, Ending, Fault, Outcome, OutcomeClass, Property, Start, Time, Trace};
+use locksim_params::{KEYS, Params, Query, Scenario, ranges};
+use locksim_view::text::sentence;
 
 use crate::support::{A, B, acquired, any_setups, at, link, linked, run, sample, seconds, sweep};
 

@@ -1,13 +1,11 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `analysis/worst_cases.rs` has their times.
 
-use lock_simulator::analysis::table::{best_check, column, rows};
-use lock_simulator::link::presets::{Pick, Picker};
-use lock_simulator::link::{Params, Pool, Query};
-use lock_simulator::sim::OutcomeClass::{
-    Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck,
-};
-use lock_simulator::sim::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
-use lock_simulator::text::class_name;
+use locksim_analysis::table::{best_check, column, rows};
+use locksim_model::OutcomeClass::{Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck};
+use locksim_model::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
+use locksim_params::presets::{Pick, Picker};
+use locksim_params::{Params, Pool, Query};
+use locksim_view::text::class_name;
 
 use super::production::remedy;
 use crate::support::{

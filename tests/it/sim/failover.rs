@@ -1,11 +1,12 @@
 //! What becomes of a lock when the service loses its leader or its primary.
 
+use locksim_model::{Ended, EventKind, OutcomeClass, Policy, ServiceKind, SpanKind, Token};
+use locksim_params::{Params, Scenario};
+
 use crate::support::{
     A, B, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, has, linked, millis,
     overlap, run, said, seconds, spans_of, with_tokens,
 };
-use lock_simulator::link::{Params, Scenario};
-use lock_simulator::sim::{Ended, EventKind, OutcomeClass, Policy, ServiceKind, SpanKind, Token};
 
 #[test]
 fn a_failover_lengthens_the_lease_of_a_client_that_has_crashed() {
@@ -42,7 +43,7 @@ fn without_a_leader_nobody_is_answered_and_no_lease_ends() {
             .map(|kind| first(&trace, |event| event.kind == kind));
         assert_eq!((lost, elected), (at(4_900), at(5_900)), "{service:?}");
         assert!(ended(&trace, A, Ended::Expired) >= elected + seconds(5), "{service:?}");
-        let during = |event: &&lock_simulator::sim::Event| {
+        let during = |event: &&locksim_model::Event| {
             matches!(event.kind, EventKind::Extended { .. })
                 && lost + crate::support::millis(41) < event.at
                 && event.at < elected
@@ -108,7 +109,7 @@ fn a_restart_of_redis_without_its_memory_repeats_tokens_too() {
 #[test]
 fn without_a_failover_tokens_from_a_counter_are_as_good_as_others() {
     for scenario in [Scenario::Pause, Scenario::CheckPause, Scenario::Overrun, Scenario::Delay] {
-        let token = lock_simulator::link::TokenSource::Incr;
+        let token = locksim_params::TokenSource::Incr;
         let service = ServiceKind::Redis;
         let params =
             Params { service, scenario, token, storage: Policy::Fencing, ..Params::default() };

@@ -1,12 +1,13 @@
 //! Two holders: whose fault that is, what careless clients of Redis do, and what becomes of a
 //! waiter that has lost its session.
 
+use locksim_model::{
+    ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time,
+};
+
 use crate::support::{
     A, B, PROMPT, PROMPT_QUEUES, Played, acquired, at, c, ended, ending, fates, first, granted,
     has, linked, overlap, said, spans_of, when, with_tokens,
-};
-use lock_simulator::sim::{
-    ClientId, Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time,
 };
 
 /// A's pause ends while B holds the lock, and A gives back what it does not have any more.
@@ -181,7 +182,7 @@ fn a_lock_that_is_lost_stays_lost_whatever_a_late_answer_says() {
             event.client() == Some(A) && matches!(event.kind, EventKind::LearnedLoss { .. })
         });
         let after = trace.events.iter().skip(lost.unwrap_or(trace.events.len()));
-        let revived = |event: &&lock_simulator::sim::Event| {
+        let revived = |event: &&locksim_model::Event| {
             event.client() == Some(A) && matches!(event.kind, EventKind::Extended { .. })
         };
         assert_eq!(after.filter(revived).count(), 0, "{}", service.word());

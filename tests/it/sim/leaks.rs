@@ -1,7 +1,7 @@
 //! A release that fails for good, while the library goes on renewing.
 
-use lock_simulator::sim::OutcomeClass::{Safe, Stuck};
-use lock_simulator::sim::ServiceKind;
+use locksim_model::OutcomeClass::{Safe, Stuck};
+use locksim_model::ServiceKind;
 
 use super::production::remedy;
 use crate::support::{B, acquired, at, linked, run, said};

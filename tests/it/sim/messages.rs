@@ -1,13 +1,12 @@
 //! Messages between a client and a server or the storage that come late or never.
 
+use locksim_model::{EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic};
+use locksim_view::text::log;
+
 use crate::support::{
     A, B, Played, acquired, at, ending, fates, first, granted, has, linked, millis, said, seconds,
     spans_of, when,
 };
-use lock_simulator::sim::{
-    EventKind, GaveUp, OutcomeClass, ServerId, ServiceKind, SpanKind, Topic,
-};
-use lock_simulator::text::log;
 
 /// A run in which only this goes wrong.
 fn custom(service: ServiceKind, more: &str) -> Played {

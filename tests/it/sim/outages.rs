@@ -1,7 +1,7 @@
 //! The three forms of an outage.
 
-use lock_simulator::analysis::limits::{Limits, NoLimit};
-use lock_simulator::sim::{Ended, EventKind, OutageForm, OutcomeClass, ServiceKind};
+use locksim_analysis::limits::{Limits, NoLimit};
+use locksim_model::{Ended, EventKind, OutageForm, OutcomeClass, ServiceKind};
 
 use crate::support::{A, B, acquired, at, ended, has, linked, run, said, seconds};
 

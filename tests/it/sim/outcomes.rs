@@ -1,13 +1,14 @@
 //! How every scenario has to end, for each service and storage policy.
 
+use locksim_model::{
+    ClientId, Duration, Ended, Event, EventKind, Judge, Node, Observer as _, Outcome, OutcomeClass,
+    Policy, Refusal, RunEnd, ServerId, ServiceKind, Time, Token, Version, Write,
+};
+use locksim_params::{Params, Scenario};
+
 use crate::support::{
     A, B, PROMPT, PROMPT_QUEUES, acquired, at, ended, ending, fates, first, granted, millis, run,
     seconds, services_and_policies, with_tokens, writes,
-};
-use lock_simulator::link::{Params, Scenario};
-use lock_simulator::sim::{
-    ClientId, Duration, Ended, Event, EventKind, Judge, Node, Observer as _, Outcome, OutcomeClass,
-    Policy, Refusal, RunEnd, ServerId, ServiceKind, Time, Token, Version, Write,
 };
 
 const TOKEN_A: Token = Token::FIRST;

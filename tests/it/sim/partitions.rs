@@ -1,11 +1,10 @@
 //! Cuts between clients and servers, and how a client finds out that it is out of touch.
 
+use locksim_model::{Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace};
+
 use crate::support::{
     A, B, PROMPT, PROMPT_QUEUES, Played, acquired, at, ended, ending, fates, first, granted, has,
     linked, millis, overlap, seconds, spans_of, when, with_tokens,
-};
-use lock_simulator::sim::{
-    Ended, EventKind, GaveUp, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
 };
 
 /// The moment from which a client cannot reach the service.
@@ -190,6 +189,6 @@ fn two_cuts_of_the_same_link_are_one_until_both_are_over() {
 fn a_cut_of_some_servers_leaves_the_others_and_the_storage_within_reach() {
     let trace = linked("service=redlock&scenario=custom&faults=cut:A-redis1:0,cut:A-redis2:0");
     assert_eq!(fates(&trace), [(A, true), (B, true)]);
-    let keys = spans_of(&trace, SpanKind::Key(lock_simulator::sim::ServerId::FIRST));
+    let keys = spans_of(&trace, SpanKind::Key(locksim_model::ServerId::FIRST));
     assert!(keys.iter().all(|span| span.client == B), "{keys:?}");
 }

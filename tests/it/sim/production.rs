@@ -1,17 +1,14 @@
 //! Cases from public reports: work that is done twice, not done, or given up.
 
-use lock_simulator::analysis::next_step::NextStep;
-use lock_simulator::analysis::{Run, next_step};
-use lock_simulator::link::Scenario;
-use lock_simulator::link::presets::{Pick, Picker, with_lengths_of};
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::OutcomeClass::{
+use locksim_analysis::{Run, next_step};
+use locksim_check::next_step::NextStep;
+use locksim_model::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
 };
-use lock_simulator::sim::{
-    Ended, Ending, EventKind, Fault, Outcome, ServiceKind, Start, WorkloadKind,
-};
-use lock_simulator::text::log_text;
+use locksim_model::{Ended, Ending, EventKind, Fault, Outcome, ServiceKind, Start, WorkloadKind};
+use locksim_params::presets::{Pick, Picker, with_lengths_of};
+use locksim_params::{Params, Query, Scenario};
+use locksim_view::text::log_text;
 
 use crate::support::{
     A, B, PROMPT, Played, acquired, at, has, link, linked, run, said, sample, seconds, sweep,

@@ -1,13 +1,14 @@
 //! What clients may rely on, over random runs: no two have the lock at once, the service keeps its
 //! promises, and tokens rise.
 
-use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
-use lock_simulator::link::{ClockSetting, Params, ServiceOption};
-use lock_simulator::sim::{
+use locksim_model::{
     Duration, EventKind, Extent, Fault, FaultKind, GaveUp, ReleaseMode, RenewMode, ServiceKind,
     SpanKind, Target, Token, Trace,
 };
+use locksim_params::{ClockSetting, Params, ServiceOption};
 use proptest::prelude::*;
+
+use crate::support::{custom_setups, overlap, setups, spans_of, with_tokens};
 
 fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]

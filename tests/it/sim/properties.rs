@@ -1,13 +1,14 @@
 //! What is true of every run, over random setups.
 
-use crate::support::{Played, custom_setups, linked, run, said, seconds, setups};
-use lock_simulator::link::Params;
-use lock_simulator::sim::{
+use locksim_model::{
     ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
     Outcome, OutcomeClass, ServiceKind, SpanKind, Start, Time, Version, World,
 };
-use lock_simulator::text::log;
+use locksim_params::Params;
+use locksim_view::text::log;
 use proptest::prelude::*;
+
+use crate::support::{Played, custom_setups, linked, run, said, seconds, setups};
 
 /// Lets a world run to its end.
 fn finish(mut world: World) -> (Vec<Event>, Time, Vec<ClientId>) {

@@ -1,13 +1,14 @@
 //! The special rules of Redlock: several servers, a majority of them, and how long a client may
 //! rely on the lock.
 
+use locksim_model::{
+    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
+};
+use locksim_params::{Params, Scenario};
+
 use crate::support::{
     A, B, Played, acquired, at, ending, fates, first, granted, has, linked, millis, run, said,
     seconds,
-};
-use lock_simulator::link::{Params, Scenario};
-use lock_simulator::sim::{
-    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
 };
 
 /// A reaches the first `reached` of five servers. Right after it has acquired the lock, `what`
@@ -86,7 +87,7 @@ fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_fr
     );
     assert_eq!(fates(&trace), [(B, true)]);
     assert_eq!(trace.outcome.waiting, [A]);
-    let refused = |event: &lock_simulator::sim::Event| {
+    let refused = |event: &locksim_model::Event| {
         event.client() == Some(A)
             && matches!(event.kind, EventKind::Refused { won, .. } if won <= 2)
     };

@@ -1,12 +1,13 @@
 //! The special rules of each lock service.
 
+use locksim_model::{
+    Duration, Ended, Event, EventKind, GaveUp, OutcomeClass, Policy, ServiceKind, Time,
+};
+use locksim_params::{Params, Renewal, Scenario};
+
 use crate::support::{
     A, B, PROMPT, acquired, at, ended, fates, first, granted, millis, run, seconds, with_tokens,
     with_values, writes,
-};
-use lock_simulator::link::{Params, Renewal, Scenario};
-use lock_simulator::sim::{
-    Duration, Ended, Event, EventKind, GaveUp, OutcomeClass, Policy, ServiceKind, Time,
 };
 
 #[test]

@@ -1,15 +1,16 @@
 //! What each storage policy prevents, in random runs and in chosen cases.
 
+use locksim_model::{
+    EventKind, FaultKind, Judge, Observer as _, OutcomeClass, Policy, Refusal, RenewMode,
+    ServiceKind, Token, Trace, Version,
+};
+use locksim_params::{Params, Scenario};
+use proptest::prelude::*;
+
 use crate::support::{
     A, B, Played, custom_setups, ending, fates, has, linked, millis, run, said, seconds, setups,
     with_tokens, with_values, writes,
 };
-use lock_simulator::link::{Params, Scenario};
-use lock_simulator::sim::{
-    EventKind, FaultKind, Judge, Observer as _, OutcomeClass, Policy, Refusal, RenewMode,
-    ServiceKind, Token, Trace, Version,
-};
-use proptest::prelude::*;
 
 /// The same setup with another storage.
 fn with(params: Params, storage: Policy, mark: bool) -> Option<Params> {
@@ -78,7 +79,7 @@ proptest! {
     fn with_sequencers_that_chubby_checks_no_late_write_is_ever_accepted(
         given in custom_setups(&[ServiceKind::Chubby]),
     ) {
-        let sequencer = lock_simulator::link::SequencerCheck::Checked;
+        let sequencer = locksim_params::SequencerCheck::Checked;
         let params = Params { storage: Policy::Fencing, sequencer, ..given };
         let trace = Trace::of(params.checked().expect("Chubby has sequencers").setup());
         prop_assert_eq!((trace.outcome.late_accepted, trace.outcome.lost_updates), (0, 0));

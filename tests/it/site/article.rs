@@ -1,10 +1,10 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use lock_simulator::analysis::table::{cells, column, settings};
-use lock_simulator::course::CHAPTERS;
-use lock_simulator::link::{Params, Query};
-use lock_simulator::sim::{Outcome, OutcomeClass, Policy};
-use lock_simulator::text::stored_name;
+use locksim_analysis::table::{cells, column, settings};
+use locksim_model::{Outcome, OutcomeClass, Policy};
+use locksim_params::{Params, Query};
+use locksim_view::course::CHAPTERS;
+use locksim_view::text::stored_name;
 
 use super::{generated, links};
 

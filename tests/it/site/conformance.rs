@@ -1,8 +1,8 @@
 //! What the site says about the runs on real servers.
 
-use lock_simulator::conformance::{Difference, LengthResult, Results, RunResult};
-use lock_simulator::link::Query;
 use lock_simulator::site::{conformance, tried};
+use locksim_conformance::{Difference, LengthResult, Results, RunResult};
+use locksim_params::Query;
 
 use super::{links, root};
 use crate::conformance::cases;

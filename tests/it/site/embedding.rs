@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use lock_simulator::link::KEYS;
-use lock_simulator::link::schema::COMPARE;
 use lock_simulator::site::{ATTRIBUTES, EVENTS, guide};
+use locksim_params::KEYS;
+use locksim_params::schema::COMPARE;
 
 const REFERENCE: [&str; 2] =
     [include_str!("../../../docs/links.md"), include_str!("../../../docs/embedding.md")];

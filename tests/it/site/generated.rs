@@ -2,8 +2,8 @@
 
 use std::fs;
 
-use lock_simulator::link::Query;
 use lock_simulator::site;
+use locksim_params::Query;
 use resvg::tiny_skia::Pixmap;
 
 use super::{generated, root};

@@ -1,12 +1,12 @@
 //! The gallery of runs that were rebuilt from public reports.
 
-use lock_simulator::analysis::Run;
-use lock_simulator::library::{Library, SymptomId};
-use lock_simulator::link::Query;
-use lock_simulator::link::check::CheckQuery;
-use lock_simulator::sim::{Outcome, OutcomeClass};
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
-use lock_simulator::text::log_text;
+use locksim_analysis::Run;
+use locksim_check::query::CheckQuery;
+use locksim_model::{Outcome, OutcomeClass};
+use locksim_params::Query;
+use locksim_params::library::{Library, SymptomId};
+use locksim_view::text::log_text;
 
 fn outcome(query: &str) -> Outcome {
     Outcome::of(Query::parse(query).0.params.settled().setup())

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use lock_simulator::picture::{Scene, Shape, width};
 use lock_simulator::site::presets;
+use locksim_view::diagram::{Scene, Shape, width};
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{Options, Tree};
 

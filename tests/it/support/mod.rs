@@ -7,14 +7,14 @@ pub mod sweep;
 
 use std::sync::LazyLock;
 
-use lock_simulator::analysis::search::Scope;
-use lock_simulator::analysis::{Run, explain};
-use lock_simulator::link::{Bounds, Key, Params, Query};
-use lock_simulator::sim::{
+use locksim_analysis::search::Scope;
+use locksim_analysis::{Run, explain};
+use locksim_model::{
     ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Policy, ServiceKind, Span, SpanKind,
     Time, Token, Trace, WorkloadKind, Write,
 };
-use lock_simulator::text::{Verdict, verdict};
+use locksim_params::{Bounds, Key, Params, Query};
+use locksim_view::text::{Verdict, verdict};
 pub use random::{any_setups, custom_setups, long_setups, sample, setups, workload_setups};
 
 /// The client that the fault of every scenario happens to.
@@ -213,7 +213,7 @@ pub fn search_bases() -> impl Iterator<Item = Params> {
     // `search_agrees.rs` has links of its own for the keys of libraries.
     let is_drawn = |key: &Key| !["down", "maxsession", "tries", "once"].contains(&key.name);
     let bases = sample(random::small_setups_with(is_drawn))
-        .map(|params| lock_simulator::analysis::search::base(&params));
+        .map(|params| locksim_analysis::search::base(&params));
     // A job or a leader goes on working during a fault, so its faults have to be short too.
     let is_brief = |params: &Params| {
         // The same goes for services whose takeover takes many steps.

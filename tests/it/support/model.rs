@@ -5,11 +5,9 @@
 //! running world, and the judge. A mistake in these would be in both and go unnoticed here.
 //! `schedules.rs` runs its faults from lists instead.
 
-use lock_simulator::analysis::search::Scope;
-use lock_simulator::link::{Bounds, Params};
-use lock_simulator::sim::{
-    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Time, World,
-};
+use locksim_analysis::search::Scope;
+use locksim_model::{ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Time, World};
+use locksim_params::{Bounds, Params};
 use stateright::{Checker, HasDiscoveries, Model};
 
 /// Links and bounds with which nothing goes wrong, so that both have to search to the end.

@@ -2,14 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-use lock_simulator::library::LibraryId;
-use lock_simulator::link::{
-    ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
-    Starts, TokenSource, Value, policies, ranges,
-};
-use lock_simulator::sim::{
+use locksim_model::{
     Anchor, ClientId, Duration, Fault, FaultKind, FaultList, Ppm, ReleaseMode, RenewMode,
     ServiceKind, Start, Time, WorkloadKind,
+};
+use locksim_params::library::LibraryId;
+use locksim_params::{
+    ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
+    Starts, TokenSource, Value, policies, ranges,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;

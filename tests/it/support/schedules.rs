@@ -1,12 +1,12 @@
 //! All schedules of faults, tried one by one: each is a list of faults that is run from the
 //! beginning. Nothing is shared, and nothing is skipped.
 
-use lock_simulator::analysis::search::Scope;
-use lock_simulator::link::{Bounds, ClockSetting, Kinds, Params, ranges};
-use lock_simulator::sim::{
+use locksim_analysis::search::Scope;
+use locksim_model::{
     Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, GaveUp,
     Observer, Outcome, Property, ServiceKind, Start, Time, Trial, World,
 };
+use locksim_params::{Bounds, ClockSetting, Kinds, Params, ranges};
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
 pub type Size = (Duration, Vec<Time>);

@@ -1,12 +1,13 @@
 //! Rare cases in which the simulator once said something untrue about a run.
 
+use locksim_model::{Ended, EventKind, OutcomeClass, ServiceKind};
+use locksim_params::Query;
+use locksim_view::text::{log, log_text, renewal_meaning};
+
 use crate::support::{
     A, B, PROMPT_QUEUES, Played, acquired, at, ended, ending, fates, first, has, linked, millis,
     seconds, writes,
 };
-use lock_simulator::link::Query;
-use lock_simulator::sim::{Ended, EventKind, OutcomeClass, ServiceKind};
-use lock_simulator::text::{log, log_text, renewal_meaning};
 
 /// The steps of a run whose text contains `part`.
 fn steps(trace: &Played, part: &str) -> Vec<String> {

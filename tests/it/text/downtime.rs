@@ -1,8 +1,8 @@
 //! Where nobody worked, the verdict says for how long, and why that long.
 
-use lock_simulator::analysis::explain;
-use lock_simulator::analysis::explanation::Holdup;
-use lock_simulator::sim::{Budget, Duration, WhatIf, WorkloadKind};
+use locksim_analysis::explain;
+use locksim_analysis::explanation::Holdup;
+use locksim_model::{Budget, Duration, WhatIf, WorkloadKind};
 
 use crate::support::{link, linked, run, said, sample, sweep, workload_setups};
 

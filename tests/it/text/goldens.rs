@@ -3,12 +3,13 @@
 
 use std::fmt::Write as _;
 
-use crate::support::{Played, linked, run, seconds, with_tokens, with_values};
-use lock_simulator::link::{Params, Scenario, SequencerCheck};
-use lock_simulator::picture::Scene;
-use lock_simulator::sim::{Policy, ServiceKind};
-use lock_simulator::text::{actor_name, log_text};
+use locksim_model::{Policy, ServiceKind};
+use locksim_params::{Params, Scenario, SequencerCheck};
+use locksim_view::diagram::Scene;
+use locksim_view::text::{actor_name, log_text};
 use serde_json::{Value, json};
+
+use crate::support::{Played, linked, run, seconds, with_tokens, with_values};
 
 /// A run as a person can read it: the verdict, the log, and every event with its details.
 fn as_text(trace: &Played) -> String {

@@ -1,9 +1,10 @@
 //! The sentences about a run: its log and its facts.
 
+use locksim_params::Query;
+use locksim_view::diagram::Scene;
+use locksim_view::text::{facts, log};
+
 use crate::support::{Played, said};
-use lock_simulator::link::Query;
-use lock_simulator::picture::Scene;
-use lock_simulator::text::{facts, log};
 
 fn trace(query: &str) -> Played {
     let (query, notices) = Query::parse(query);

@@ -1,12 +1,10 @@
 //! The verdict says only what the run shows.
 
-use lock_simulator::analysis::{Run, next_step};
-use lock_simulator::link::schema::WORK;
-use lock_simulator::picture::{Scene, export};
-use lock_simulator::sim::{
-    Ended, Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind,
-};
-use lock_simulator::text::{button, log_text, sentence};
+use locksim_analysis::{Run, next_step};
+use locksim_model::{Ended, Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind};
+use locksim_params::schema::WORK;
+use locksim_view::diagram::{Scene, export};
+use locksim_view::text::{button, log_text, sentence};
 
 use crate::support::{
     Played, any_setups, has, link, linked, overlap, run, said, sample, spans_of, sweep,

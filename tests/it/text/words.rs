@@ -1,10 +1,10 @@
 //! Sentences that readers did not understand, and their kind.
 
-use lock_simulator::link::schema::{LEASE, RENEW, WORK};
-use lock_simulator::link::{KEYS, Kind, Query, Value};
-use lock_simulator::sim::ServiceKind;
-use lock_simulator::text::settings::statement;
-use lock_simulator::text::{about, exact, log_text, seconds, sentence};
+use locksim_model::ServiceKind;
+use locksim_params::schema::{LEASE, RENEW, WORK};
+use locksim_params::{KEYS, Kind, Query, Value};
+use locksim_view::text::settings::statement;
+use locksim_view::text::{about, exact, log_text, seconds, sentence};
 
 use crate::support::{linked, millis, said};
 
@@ -80,7 +80,7 @@ fn a_verdict_without_news_still_says_what_happened() {
 fn the_columns_of_the_steps_are_straight_with_any_name() {
     for service in ServiceKind::WORDS {
         let run = linked(&format!("service={service}")).sorted();
-        let (text, steps) = (log_text(&run), lock_simulator::text::log(&run));
+        let (text, steps) = (log_text(&run), locksim_view::text::log(&run));
         let starts: Vec<usize> =
             text.lines().zip(&steps).map(|(line, it)| line.len() - it.text.len()).collect();
         assert!(starts.iter().all(|start| *start == starts[0]), "{text}");

@@ -2,16 +2,16 @@
 
 use leptos::portal::Portal;
 use leptos::prelude::*;
+use locksim_analysis::editor::{Sentence, Word, pressed};
+use locksim_model::{Duration, Extent, Node, ServerId, Time};
+use locksim_params::{ranges, schema};
+use locksim_view::diagram::{Lane, Picture, nearest, slide};
+use locksim_view::text::editor::{press_hint, victim_name, what_happens};
+use locksim_view::text::seconds;
 
 use super::Editor;
-use crate::analysis::editor::{Sentence, Word, pressed};
 use crate::app::shared::browser;
 use crate::app::shared::page::{Change, Page, Panel};
-use crate::link::{ranges, schema};
-use crate::picture::{Lane, Picture, nearest, slide};
-use crate::sim::{Duration, Extent, Node, ServerId, Time};
-use crate::text::editor::{press_hint, victim_name, what_happens};
-use crate::text::seconds;
 
 /// The steps in which faults are moved in the picture.
 const STEP: Duration = Duration::from_millis(100);

@@ -1,14 +1,16 @@
 //! Searches for faults that break the lock of the run.
 
 use leptos::prelude::*;
+use locksim_analysis::search::{self, Scope};
+use locksim_model::{FaultKind, Property};
+use locksim_params::{Ask, Bounds, Inquiry, Kinds, Params};
+use locksim_view::text::search::{
+    SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs,
+};
+use locksim_view::text::{fault_names, property_clause};
 
-use crate::analysis::search::{self, Scope};
 use crate::app::shared::background::{Background, Bar, Task, TaskState};
 use crate::app::shared::page::{Change, Page, Panel};
-use crate::link::{Ask, Bounds, Inquiry, Kinds, Params};
-use crate::sim::{FaultKind, Property};
-use crate::text::search::{SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs};
-use crate::text::{fault_names, property_clause};
 
 impl Task for search::Search {
     type Input = (Params, Bounds);

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::Run;
+use locksim_params::{Controls, Inquiry, Query};
+use locksim_view::course::Position;
+use locksim_view::diagram::{Place, Scene};
 
 use super::Panel;
-use crate::analysis::Run;
 use crate::app::shared::requests::FollowUpTo;
-use crate::course::Position;
-use crate::link::{Controls, Inquiry, Query};
-use crate::picture::{Place, Scene};
 
 /// A memo that tells all who use it whenever it was computed anew, without comparing the values.
 pub fn derived<T: Send + Sync + 'static>(

@@ -1,10 +1,10 @@
 //! How a page moves through the story of its run. Each move waits until the scene is there.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::Story;
 
 use super::{Page, open};
-use crate::picture::Story;
-use crate::sim::Time;
 
 impl Page {
     /// Goes to the moment that the address names, if it names one. Slides begin at the first.

@@ -4,12 +4,12 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_params::{Params, Query};
+use locksim_view::diagram::{Draft, Place, Runs, Scene};
 
 use crate::app::shared::requests::{AT_WORK, VerdictOn};
 use crate::app::shared::time_slicing::{STEPS, Slices};
 use crate::app::shared::worker::Replies;
-use crate::link::{Params, Query};
-use crate::picture::{Draft, Place, Runs, Scene};
 
 /// Follows a link with its scene.
 #[derive(Clone, Copy)]

@@ -1,0 +1,317 @@
+//! What went wrong in a run, for whom, and why. Everything that is said about how a run ends only
+//! puts this into words.
+//!
+//! Causes are not guessed from the events. They are found by running again without them.
+
+use std::cell::RefCell;
+
+use locksim_model::{
+    Budget, ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start,
+    Trace,
+};
+use locksim_params::faults::print_fault;
+use locksim_params::{Key, Params, Query, ranges, schema};
+
+use super::run::work_overlaps;
+
+/// About how many events the search for one smallest set of causes may simulate.
+const MOST_EVENTS: usize = 300_000;
+
+/// The diagnosis of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Diagnosis {
+    /// How the run ended.
+    pub class: OutcomeClass,
+    /// Its harms, the worst first.
+    pub findings: Vec<Finding>,
+}
+
+/// One harm of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Finding {
+    /// What happened. A late write is reported only if nothing was lost, done twice or done at
+    /// once, and a missed job only if the job runs again.
+    pub harm: Property,
+    /// Whose data was lost, who wrote late or twice, or who went without the lock. In alphabetical
+    /// order.
+    pub victims: Vec<ClientId>,
+    /// A smallest set without which the harm disappears. If each of two faults is enough, it has
+    /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
+    pub causes: Vec<Cause>,
+    /// What else the harm needs: without any one of these, it disappears too. If it needs one of
+    /// several faults, and no fault is named otherwise, all of those are here.
+    pub conditions: Vec<Cause>,
+}
+
+/// Whether a property does harm in a run. A late write does none where a check rules a loss out.
+pub fn does_harm(property: Property, outcome: &Outcome) -> bool {
+    property.severity() < OutcomeClass::Incomplete
+        && property.is_in(outcome)
+        && !(property == Property::LateWrite && outcome.is_guarded)
+}
+
+fn victims(harm: Property, trace: &Trace) -> Vec<ClientId> {
+    let mut victims = match harm {
+        Property::LostUpdate => overwritten(trace),
+        Property::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
+        Property::WorkOverlap => {
+            work_overlaps(trace).into_iter().flat_map(|it| it.clients).collect()
+        }
+        Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
+        other => involved(trace, other),
+    };
+    victims.sort_unstable();
+    victims.dedup();
+    victims
+}
+
+/// Something that can be taken out of a run.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Cause {
+    /// A fault.
+    Fault(Fault),
+    /// A key of the link that does not have its default value.
+    Setting(&'static Key),
+}
+
+impl Cause {
+    pub fn is_fault(&self) -> bool {
+        matches!(self, Cause::Fault(_))
+    }
+
+    /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
+    /// the scenario is written as that scenario.
+    pub fn print(&self, params: &Params) -> String {
+        let key = match self {
+            Cause::Fault(fault) => return print_fault(fault),
+            Cause::Setting(key) => *key,
+        };
+        let given = Query::from(*params);
+        let is_implied = (key.get)(&given) != (key.get)(&params.as_custom().into());
+        let key = if is_implied { &schema::SCENARIO } else { key };
+        format!("{}={}", key.name, key.kind.print((key.get)(&given)))
+    }
+}
+
+/// Diagnoses the run of some settled parameters, whose trace is given.
+pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
+    diagnose_within(params, trace, &Budget::unlimited())
+}
+
+/// The same. It means nothing if the budget is spent afterwards.
+pub(super) fn diagnose_within(params: &Params, trace: &Trace, budget: &Budget) -> Diagnosis {
+    let class = trace.outcome.class();
+    let is_reported = |harm: &Property| {
+        does_harm(*harm, &trace.outcome)
+            && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
+            && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
+    };
+    let reruns = Reruns { params, budget, known: RefCell::default() };
+    let mut findings: Vec<Finding> = Vec::new();
+    for harm in Property::ALL.iter().copied().filter(is_reported) {
+        let causes = causes(trace, harm, &findings, &reruns);
+        let mut conditions = suspects(reruns.params);
+        conditions.retain(|it| !causes.contains(it) && !does_harm(harm, &reruns.without(&[*it])));
+        if !causes.iter().chain(&conditions).any(Cause::is_fault) {
+            conditions.extend(redundant_faults(harm, &reruns));
+        }
+        findings.push(Finding { harm, victims: victims(harm, trace), causes, conditions });
+    }
+    Diagnosis { class, findings }
+}
+
+/// Runs a link without some causes. Every harm asks about each single suspect, so those runs are
+/// made once.
+struct Reruns<'a> {
+    params: &'a Params,
+    budget: &'a Budget,
+    known: RefCell<Vec<(Cause, Outcome)>>,
+}
+
+impl Reruns<'_> {
+    fn without(&self, causes: &[Cause]) -> Outcome {
+        let mut known = self.known.borrow_mut();
+        if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
+            return outcome.clone();
+        }
+        let outcome = Outcome::within(without(self.params, causes).setup(), self.budget);
+        if let [cause] = causes {
+            known.push((*cause, outcome.clone()));
+        }
+        outcome
+    }
+}
+
+impl Diagnosis {
+    /// The causes of all harms, each once. Without all of them, all harms are gone.
+    pub fn causes(&self) -> Vec<Cause> {
+        all_causes(&self.findings)
+    }
+}
+
+fn all_causes(findings: &[Finding]) -> Vec<Cause> {
+    let mut all = Vec::new();
+    for cause in findings.iter().flat_map(|finding| &finding.causes) {
+        if !all.contains(cause) {
+            all.push(*cause);
+        }
+    }
+    all
+}
+
+/// The same run without some faults, and with the defaults of some settings.
+pub fn without(params: &Params, causes: &[Cause]) -> Params {
+    let mut query = Query::from(params.as_custom());
+    let repeats = query.params.workload.repeats();
+    query.params.faults =
+        query.params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
+            true => repeats.then(|| placeholder(fault)),
+            false => Some(fault),
+        });
+    for cause in causes {
+        if let Cause::Setting(key) = cause {
+            (key.set)(&mut query, key.default());
+        }
+    }
+    query.params.settled()
+}
+
+/// A fault without any effect, at the end of another one. A job or a leader runs until its last
+/// fault, and a fault must not be blamed just because the run is shorter without it.
+fn placeholder(fault: Fault) -> Fault {
+    let start = match fault.start {
+        Start::At(at) => Start::At((at + fault.length()).min(ranges::LATEST)),
+        Start::After { client, anchor, offset } => Start::After {
+            client,
+            anchor,
+            offset: (offset + fault.length()).min(*ranges::FAULT.end()),
+        },
+    };
+    Fault::outage(Duration::ZERO).starting(start)
+}
+
+/// All that can be taken out of a run. Where several explanations are equally small, the earlier
+/// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
+/// of equally long ones the last in the list.
+pub fn suspects(params: &Params) -> Vec<Cause> {
+    use schema::*;
+    // These say which run it is. Another value makes another run, and not a mended one.
+    let fixed =
+        [&LIBRARY, &SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
+    let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
+    let likely = [&JOB, &WORK, &RENEW, &LATENCY];
+    // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.
+    let last = [&LEASE];
+    let query = Query::from(params.as_custom());
+    let others = KEYS
+        .iter()
+        .copied()
+        .filter(|key| ![&fixed[..], &bugs, &likely, &last].iter().any(|keys| keys.contains(key)));
+    let is_changed =
+        |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
+    let mut faults = params.setup().faults.to_vec();
+    faults.sort_by_key(|fault| fault.length());
+    (bugs.into_iter().filter(is_changed).map(Cause::Setting))
+        .chain(faults.into_iter().rev().map(Cause::Fault))
+        .chain(likely.into_iter().chain(others).chain(last).filter(is_changed).map(Cause::Setting))
+        .collect()
+}
+
+fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
+    let known = all_causes(worse);
+    let run = |causes: &[Cause]| reruns.without(causes);
+    // One fault can mask another. So the causes have to work together with the known ones too.
+    let cures = |causes: &[Cause]| {
+        !does_harm(harm, &run(causes))
+            && (known.is_empty() || {
+                let outcome = run(&[&known, causes].concat());
+                !does_harm(harm, &outcome)
+                    && worse.iter().all(|finding| !does_harm(finding.harm, &outcome))
+            })
+    };
+    let suspects = suspects(reruns.params);
+    let mut runs_left = suspects.len() + MOST_EVENTS / trace.events.len().max(100);
+    let smallest = (1..suspects.len())
+        .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
+    smallest.unwrap_or_else(|| minimized(suspects, cures))
+}
+
+/// The faults that all have to go for a harm to go. Empty if it needs no fault.
+fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
+    let faults: Vec<Cause> = suspects(reruns.params).into_iter().filter(Cause::is_fault).collect();
+    let cures = |causes: &[Cause]| !does_harm(harm, &reruns.without(causes));
+    if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
+}
+
+/// Leaves out one cause after another, for as long as the rest `cures`.
+fn minimized(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
+    while let Some(fewer) = (0..causes.len())
+        .rev()
+        .map(|index| [&causes[..index], &causes[index + 1..]].concat())
+        .find(|fewer| !fewer.is_empty() && cures(fewer))
+    {
+        causes = fewer;
+    }
+    causes
+}
+
+/// The first set that `cures`, of `chosen` and `size` more suspects.
+fn first_subset(
+    suspects: &[Cause],
+    size: usize,
+    chosen: &[Cause],
+    runs_left: &mut usize,
+    cures: &impl Fn(&[Cause]) -> bool,
+) -> Option<Vec<Cause>> {
+    if *runs_left == 0 {
+        return None;
+    }
+    if size == 0 {
+        *runs_left -= 1;
+        return cures(chosen).then(|| chosen.to_vec());
+    }
+    suspects.iter().enumerate().find_map(|(index, &suspect)| {
+        first_subset(
+            &suspects[index + 1..],
+            size - 1,
+            &[chosen, &[suspect]].concat(),
+            runs_left,
+            cures,
+        )
+    })
+}
+
+/// Who saved something between another write's read and its arrival.
+fn overwritten(trace: &Trace) -> Vec<ClientId> {
+    let (mut saved, mut victims) = (Vec::new(), Vec::new());
+    for event in &trace.events {
+        if let EventKind::WriteAccepted { write, version } = event.kind {
+            victims.extend(
+                saved
+                    .iter()
+                    .rev()
+                    .take_while(|(_, unread)| *unread > write.base)
+                    .map(|(client, _)| *client),
+            );
+            saved.push((write.client, version));
+        }
+    }
+    victims
+}
+
+fn first_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
+    let mut leases = trace.spans();
+    leases.retain(|span| span.kind == SpanKind::Promise && span.from < span.to);
+    let pair = leases.windows(2).find(|pair| pair[1].from < pair[0].to)?;
+    Some([pair[0].client, pair[1].client])
+}
+
+/// The clients whose writes or other events prove a property.
+fn involved(trace: &Trace, property: Property) -> Vec<ClientId> {
+    let proofs = trace.proofs().into_iter().filter(|proof| proof.property == property);
+    let writer = |event: usize| match trace.events[event].kind {
+        EventKind::WriteAccepted { write, .. } => Some(write.client),
+        _ => trace.events[event].client(),
+    };
+    proofs.flat_map(|proof| proof.events).filter_map(writer).collect()
+}

@@ -1,0 +1,34 @@
+//! What runs mean, as typed results. Nothing here makes a sentence.
+//!
+//! | of one run | |
+//! | --- | --- |
+//! | [`Run`] | its events, sorted by client, turn and write |
+//! | [`moments`] | what each event means to a reader |
+//! | [`diagnose`] | its harms and their causes, found by running again without them |
+//! | [`explain`] | how it came to its end |
+//!
+//! | of many runs | |
+//! | --- | --- |
+//! | [`search`] | whether some faults can make a lock fail |
+//! | [`limits`] | what a lock survives at the worst moment |
+//! | [`table`] | every service in every scenario |
+//! | [`comparison`] | where two runs part |
+
+pub mod comparison;
+pub mod diagnosis;
+pub mod editor;
+pub mod explanation;
+mod folds;
+pub mod limits;
+mod losses;
+pub mod moment;
+pub mod quiz;
+pub mod run;
+pub mod search;
+pub mod table;
+
+pub use diagnosis::diagnose;
+pub use explanation::{explain, explain_within};
+pub use losses::losses;
+pub use moment::moments;
+pub use run::Run;

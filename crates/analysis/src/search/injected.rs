@@ -1,0 +1,42 @@
+//! A fault that the search has started, and the order that decides which run is the smallest.
+
+use locksim_model::{Duration, Extent, Fault, Time};
+use locksim_params::ranges;
+
+/// A fault that has begun.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct InjectedFault {
+    /// When it began.
+    pub at: Time,
+    /// The fault as a link lists it. While it is open, it lasts as long as it can.
+    pub fault: Fault,
+    /// Whether it is still to be settled when it ends.
+    pub is_open: bool,
+}
+
+impl InjectedFault {
+    /// Whether it still goes on at a later time.
+    pub fn goes_on(&self, at: Time) -> bool {
+        self.is_open || self.fault.outlasts(at.since(self.at))
+    }
+
+    /// What it adds to the size of its schedule. An open fault counts for as long as it has lasted.
+    pub fn size(&self, now: Time) -> Duration {
+        match self.fault.extent {
+            _ if self.is_open && self.fault.target.writer().is_some() => Duration::ZERO,
+            _ if self.is_open => now.since(self.at),
+            Extent::Instant => Duration::ZERO,
+            Extent::For(amount) | Extent::By(amount) => amount,
+            Extent::Forever => *ranges::FAULT.end(),
+        }
+    }
+}
+
+/// The size of a schedule. Of two equally long ones, the earlier is the smaller.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Size {
+    /// The sizes of all its faults together.
+    pub length: Duration,
+    /// When each of them begins.
+    pub starts: Vec<Time>,
+}

@@ -1,0 +1,41 @@
+//! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
+
+use locksim_model::ServerId;
+use locksim_params::Params;
+
+/// Some lock servers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Servers(u8);
+
+impl Servers {
+    /// The servers that behave alike, because no fault of the link hits a single one of them. With
+    /// jitter there are none, because the messages of each take their own time.
+    pub fn alike(params: &Params) -> Servers {
+        let mut servers = Servers(0);
+        if params.jitter.is_zero() {
+            servers.0 = (1 << params.setup().servers()) - 1;
+        }
+        for fault in params.setup().faults.iter() {
+            if let Some(server) = fault.target.server() {
+                servers.remove(server);
+            }
+        }
+        servers
+    }
+
+    pub fn remove(&mut self, server: ServerId) {
+        self.0 &= !(1 << server.index());
+    }
+
+    pub fn contains(self, server: ServerId) -> bool {
+        self.0 & 1 << server.index() != 0
+    }
+
+    pub fn is_first(self, server: ServerId) -> bool {
+        self.0.trailing_zeros() as usize == server.index()
+    }
+
+    pub fn count(self) -> u32 {
+        self.0.count_ones()
+    }
+}

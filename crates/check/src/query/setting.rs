@@ -1,0 +1,85 @@
+//! The settings of a lock, as its owner knows them.
+
+use locksim_model::Duration;
+use locksim_params::library::Field;
+use locksim_params::schema::{self, name};
+use locksim_params::{Key, Params, Query, Value};
+
+use super::{lock_keys, usual_lock};
+
+/// A key of a link, under the name that the library has for it.
+#[derive(Clone, Copy, Debug)]
+pub struct Setting {
+    /// The key that it sets.
+    pub key: &'static Key,
+    /// `None` with a bare service, or if only the owner's own code can do it.
+    pub field: Option<&'static Field>,
+}
+
+impl PartialEq for Setting {
+    fn eq(&self, other: &Setting) -> bool {
+        self.key == other.key && self.name() == other.name()
+    }
+}
+
+impl Setting {
+    /// The setting for a key in a run.
+    pub fn of(key: &'static Key, lock: &Params) -> Setting {
+        Setting { key, field: lock.library_field(key) }
+    }
+
+    /// What the library calls it, or else the page.
+    pub fn name(&self) -> &'static str {
+        self.field.map(|it| it.name).or(self.key.label).unwrap_or(self.key.name)
+    }
+
+    /// Its value in a run.
+    pub fn value(&self, lock: &Params) -> Value {
+        (self.key.get)(&Query::from(*lock))
+    }
+
+    /// If it is a length, the library takes multiples of this.
+    pub fn step(&self) -> Duration {
+        self.field.map_or(Duration::from_secs(1), |it| it.unit.step())
+    }
+}
+
+/// Returns the settings that affect a lock, those of its library first.
+pub fn settings(lock: &Params) -> Vec<Setting> {
+    // The form asks for these in other words.
+    let apart = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::MARK];
+    let keys = lock_keys().filter(|key| (key.matters)(lock) && !apart.contains(&key.name));
+    let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
+    let fields = lock.library().map_or(&[][..], |it| it.fields);
+    all.sort_by_key(|it| {
+        fields.iter().position(|field| field.key == it.key.name).unwrap_or(usize::MAX)
+    });
+    all
+}
+
+/// Whether a key differs from the default of its library or service.
+pub fn has_changed(lock: &Params, key: &Key) -> bool {
+    (key.get)(&usual_lock(lock.library, lock.service).into()) != (key.get)(&Query::from(*lock))
+}
+
+/// Whether the owner has a key at hand. The form shows these first, and advice changes no others.
+pub fn offers(lock: &Params, key: &Key) -> bool {
+    let is_bare = lock.library().is_none();
+    let is_usual = match key.name {
+        // Any program can wait before it releases.
+        name::HOLD => lock.workload.is_scheduled() && lock.library_field(&schema::ONCE).is_none(),
+        name::OBEY | name::DEADLINE => is_bare && lock.workload.keeps_lock(),
+        name::LEASE
+        | name::RENEW
+        | name::INTERVAL
+        | name::ONCE
+        | name::MAX_SESSION
+        | name::LOCK_DELAY
+        | name::DB_TIME
+        | name::POOL
+        | name::KEEPALIVE
+        | name::NODES => is_bare,
+        _ => false,
+    };
+    (key.matters)(lock) && (lock.library_field(key).is_some() || is_usual || has_changed(lock, key))
+}

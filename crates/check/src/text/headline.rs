@@ -1,0 +1,248 @@
+//! The first two lines of an answer, and the caption of its pictures.
+
+use locksim_analysis::limits::NoLimit;
+use locksim_model::{ClientId, Duration, FaultKind, OutageForm, Policy};
+use locksim_params::Params;
+use locksim_view::Resource;
+use locksim_view::text::library::why_refused;
+use locksim_view::text::limits::{ceiling, condition, floor, length_of};
+use locksim_view::text::{about, capital, program_name};
+
+use crate::adviser::{Advice, Assessment, Conflict, Need, Reason};
+use crate::query::CheckQuery;
+
+pub const NO_ROOM: &str = "There is no room for our usual margin of 50\u{a0}%.";
+
+/// What is so, and why.
+type Headline = (String, String);
+
+pub fn headline(advice: &Advice) -> Headline {
+    if let Some(conflict) = &advice.conflict {
+        return of_conflict(advice, conflict);
+    }
+    match advice.reason {
+        Reason::Fails(need) => {
+            advice.row(need).map(|row| of_failure(advice, row)).unwrap_or_default()
+        }
+        Reason::Unguarded => unguarded(&advice.query),
+        Reason::Tight(need) => (
+            "Your settings hold, with too little margin.".into(),
+            format!("They cover {}, but not 50\u{a0}% more.", demand(advice, need)),
+        ),
+        Reason::Holds if advice.has_margin => (
+            "Your settings hold.".into(),
+            "They cover all that you entered, with a margin of 50\u{a0}%.".into(),
+        ),
+        Reason::Holds => {
+            ("Your settings hold.".into(), format!("They cover all that you entered. {NO_ROOM}"))
+        }
+    }
+}
+
+/// A need with its length, as a noun.
+pub fn demand(advice: &Advice, need: Need) -> String {
+    let length = length_of(advice.row(need).and_then(|it| it.now.demanded).unwrap_or_default());
+    match need {
+        Need::Rules => "the rules of the library".into(),
+        Need::Work => format!("work of {length}"),
+        Need::Tries => format!("a wait of {length} for one’s turn"),
+        Need::Period => format!("a period of {}", length_of(advice.query.lock.every)),
+        Need::Skew => format!("a timer that is {length} late"),
+        Need::Freeze => format!("a freeze of {length}"),
+        Need::Outage => format!("an outage of {length}"),
+        Need::Wait => format!("a takeover within {length}"),
+        Need::Cut => "a leader that is cut off".into(),
+    }
+}
+
+fn of_conflict(advice: &Advice, conflict: &Conflict) -> Headline {
+    let need = demand(advice, conflict.need);
+    match conflict.against {
+        Some(against) => (
+            format!("You cannot have both: {need}, and {}.", demand(advice, against)),
+            match against {
+                Need::Period => "A lock that is still held for a late client also blocks the next job.",
+                _ => "The others cannot tell a holder that is slow from one that is dead. They wait for both equally long.",
+            }
+            .into(),
+        ),
+        None if conflict.need == Need::Wait => {
+            (format!("We found no settings for {need}."), "Even the shortest lease that covers your other needs takes longer.".into())
+        }
+        None => (format!("We found no settings that cover {need}."), "Neither a longer lease nor another remedy of this lock helps.".into()),
+    }
+}
+
+/// What happens if two work at once.
+fn harm(query: &CheckQuery) -> &'static str {
+    match query.guards() {
+        Resource::Data if !query.is_guarded() => "data is lost",
+        Resource::Effect if !query.is_guarded() => "a payment is made twice",
+        Resource::Data | Resource::Effect | Resource::Work => "the work is done twice",
+    }
+}
+
+fn unguarded(query: &CheckQuery) -> Headline {
+    let (title, why) = match query.guards() {
+        Resource::Effect => (
+            "Your settings hold, but a payment can still be made twice.",
+            "No lease outlasts every freeze or delay. The receiver has to notice the second request.",
+        ),
+        Resource::Data | Resource::Work if !query.lock.profile().has_lease() => (
+            "If your data is in this database, you need no lock.",
+            "An advisory lock can end with its session, and its holder writes on. A row lock ends together with the write.",
+        ),
+        Resource::Data | Resource::Work if query.lock.storage == Policy::Fencing => (
+            "Your settings hold, but your tokens can still lose data.",
+            match query.lock.fence_reads {
+                true => "After a failover, this service can give the same token to two clients.",
+                false => "A late write gets through until the storage has seen the next token.",
+            },
+        ),
+        Resource::Data | Resource::Work => (
+            "Your settings hold, but one fault can still lose data.",
+            "No lease outlasts every freeze or delay. The storage has to refuse the late write.",
+        ),
+    };
+    (title.into(), why.into())
+}
+
+fn of_failure(advice: &Advice, row: &Assessment) -> Headline {
+    let (query, lock) = (&advice.query, advice.query.run());
+    let (needed, limit) = (capital(&demand(advice, row.need)), row.now.limit);
+    let survived = length_of(floor(limit.length.unwrap_or_default()));
+    let (title, why): Headline = match row.need {
+        _ if limit.length == Err(NoLimit::Unknown) => (
+            "We cannot vouch for these settings.".into(),
+            "They have too many renewals to try, or a release that frees the lock of another client.".into(),
+        ),
+        Need::Rules => ("Your library does not accept these settings.".into(), why_refused(&lock).unwrap_or_default()),
+        Need::Work => of_work(query, &lock),
+        Need::Tries => (
+            format!("A waiter gives up after {survived}."),
+            format!("With your work and a crash of the holder, its turn can take {}.", length_of(row.now.demanded.unwrap_or_default())),
+        ),
+        Need::Period => (
+            "Your minimum hold blocks the next job.".into(),
+            format!("It lasts {}, and the job is due every {}.", length_of(lock.hold), length_of(lock.every)),
+        ),
+        Need::Skew => ("Your job can run twice.".into(), format!("After a short job, the lock is free again. {needed} starts the same job anew.")),
+        Need::Freeze if is_timer_frozen(&advice.trial) => (
+            format!("{needed} can make your job run twice."),
+            "A client that is frozen when its timer fires comes late, and finds the lock free.".into(),
+        ),
+        Need::Freeze if limit.length.is_err() => (
+            "You can lose the lock without any fault.".into(),
+            "Your renewals do not get through in time.".into(),
+        ),
+        Need::Freeze => (format!("{needed} can cost you the lock."), format!("At the worst moment, it survives only {survived}.")),
+        Need::Outage => {
+            let form = limit.witness.faults.first().and_then(|it| OutageForm::of(it.kind));
+            let form = form.map(|it| format!(", {}", condition(it))).unwrap_or_default();
+            let what = if lock.workload.keeps_lock() { "stops your leader" } else { "can cost you the lock" };
+            (format!("{needed} {what}."), format!("At the worst moment, it survives only {survived}{form}."))
+        }
+        Need::Wait => of_wait(&lock, row),
+        Need::Cut => (
+            "Two leaders can work at once.".into(),
+            match limit.length {
+                Ok(overlap) => format!("A leader that is cut off goes on for up to {} after its lock is free.", length_of(ceiling(overlap))),
+                Err(_) => "A leader that is cut off never stops.".into(),
+            },
+        ),
+    };
+    let granted = lock.profile().granted_lease;
+    let cap = (granted < lock.lease).then(|| {
+        format!(" {} cuts your session to {}.", program_name(lock.service), length_of(granted))
+    });
+    (title, why + &cap.unwrap_or_default())
+}
+
+fn is_timer_frozen(trial: &Params) -> bool {
+    trial.faults.first().is_none_or(|it| it.target.client() != Some(ClientId::A))
+        && trial.workload.is_scheduled()
+}
+
+fn of_work(query: &CheckQuery, lock: &Params) -> Headline {
+    let lease = lock.profile().granted_lease;
+    let (title, cause) = if lock.profile().is_pooled() {
+        (
+            "Two clients can have your lock at once.".into(),
+            "Behind PgBouncer, they share the connection that has it.".into(),
+        )
+    } else if lock.has_renewals() {
+        (
+            "You can lose the lock without any fault.".into(),
+            "Your renewals do not get through in time.".into(),
+        )
+    } else {
+        let title = match lock.work.saturating_sub(lease) {
+            Duration::ZERO => "Your lock can end before your work does.".into(),
+            rest => format!("Your lock ends {} before your work does.", length_of(rest)),
+        };
+        (title, format!("Nothing renews its {}.", length_of(lease)))
+    };
+    // The next try of a job can be far off.
+    match lock.workload.is_scheduled() && lock.work < lock.every && !lock.profile().is_pooled() {
+        true => (
+            title,
+            format!("{cause} If another client starts the job after that, {}.", harm(query)),
+        ),
+        false => (title, format!("{cause} Then {}, without any fault.", harm(query))),
+    }
+}
+
+fn of_wait(lock: &Params, row: &Assessment) -> Headline {
+    let Ok(wait) = row.now.limit.length else {
+        return (
+            "After a crash, your lock is stuck for ever.".into(),
+            "It does not expire, and a dead client releases nothing.".into(),
+        );
+    };
+    let what = if lock.workload.is_scheduled() { "your job does not run" } else { "nobody works" };
+    let cause = match lock.profile().has_lease() {
+        true => format!(
+            "A client that dies, or is killed by a deployment, keeps the lock for {}.",
+            length_of(lock.profile().granted_lease)
+        ),
+        false => "Only TCP keepalive notices a host that has vanished.".into(),
+    };
+    (
+        format!("After a crash, {what} for {}.", length_of(ceiling(wait))),
+        format!("{cause} You can wait {}.", length_of(row.now.demanded.unwrap_or_default())),
+    )
+}
+
+/// What happens in the pictures.
+pub fn caption(advice: &Advice) -> String {
+    let setup = advice.trial.setup();
+    let fault = setup.faults.first().map(|fault| {
+        let (who, length) = (fault.target.client().unwrap_or(ClientId::A), about(fault.length()));
+        match fault.kind {
+            FaultKind::Pause => format!("{who} freezes for {length}."),
+            FaultKind::Crash => format!("{who} crashes while it has the lock."),
+            FaultKind::Partition => format!("{who} is cut off from the lock service."),
+            FaultKind::Delay => format!("{who}’s request is {length} late."),
+            FaultKind::Failover => "The lock service fails over.".into(),
+            FaultKind::Restart => "A lock server restarts.".into(),
+            kind if OutageForm::of(kind).is_some() => {
+                format!("The lock service is away for {length}.")
+            }
+            _ => "One thing fails.".into(),
+        }
+    });
+    let late = setup.last_start().since(setup.first_start());
+    let timer = (advice.trial.workload.is_scheduled() && late >= Duration::from_secs(1))
+        .then(|| format!("B’s timer is {} late.", about(late)));
+    let events: Vec<String> = timer.into_iter().chain(fault).collect();
+    let events = if events.is_empty() { "Nothing fails.".into() } else { events.join(" ") };
+    let has_invoices =
+        advice.query.guards() == Resource::Effect && !advice.trial.workload.keeps_lock();
+    let invoices = if has_invoices { " Each payment shows the number of its invoice." } else { "" };
+    let end = if advice.trial.workload.is_scheduled() {
+        " A picture ends when the jobs only repeat."
+    } else {
+        ""
+    };
+    format!("A and B are two of your processes. {events}{invoices}{end}")
+}

@@ -1,0 +1,332 @@
+//! The simulator on the command line.
+
+#![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
+
+mod check;
+mod grade;
+
+use std::collections::BTreeMap;
+use std::error::Error;
+use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use clap::{Args, Parser, ValueEnum};
+use indicatif::ProgressBar;
+use locksim_analysis::Run;
+use locksim_analysis::limits::{Limit, Limits, Loss};
+use locksim_analysis::search::{Findings, Scope, Search};
+use locksim_check::query::CheckQuery;
+use locksim_model::{FaultKind, Frequency, Property};
+use locksim_params::{Bounds, Keyword, Kinds, Query};
+use locksim_view::diagram;
+use locksim_view::diagram::{Picture, Place, Scene, Theme, export, file};
+use locksim_view::text::library::why_refused;
+use locksim_view::text::limits::{ASSUMPTIONS, caveats, rows};
+use locksim_view::text::search::{SearchSummary, answer_word, bounds_in_words, runs};
+use locksim_view::text::{exact, log_text, property_clause, sentence};
+use serde_json::json;
+
+/// A search shows its progress once it has taken this long.
+const PATIENCE: Duration = Duration::from_millis(300);
+
+const EXAMPLES: &str = "\
+Examples:
+  locksim run 'service=zookeeper&storage=fencing'
+  locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
+  locksim check 'library=redisson&work=40&freeze=12&guards=work'
+  locksim limits 'service=redis&lease=60&work=40'
+  locksim search 'storage=fencing' --faults 2
+  locksim search 'service=redis' --bad double --kinds failover,jump --format json";
+
+/// Simulates a distributed lock, and finds out how it can fail.
+#[derive(Parser)]
+#[command(name = "locksim", version, after_help = EXAMPLES)]
+enum Command {
+    /// Print one run: how it ends, and its steps.
+    #[command(after_help = EXAMPLES)]
+    Run {
+        #[command(flatten)]
+        link: Link,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: RunFormat,
+    },
+    /// Hold a lock against your needs, and propose settings. Fails unless yours can stay.
+    #[command(after_help = EXAMPLES)]
+    Check {
+        /// An address of the page "Check my lock", or only its query.
+        #[arg(value_name = "LINK", value_parser = check::parse_link)]
+        query: Box<CheckQuery>,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: Format,
+    },
+    /// Print what a lock survives at the worst moment.
+    #[command(after_help = EXAMPLES)]
+    Limits {
+        #[command(flatten)]
+        link: Link,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: Format,
+    },
+    /// Grade a class's solutions to the exercises. Fails unless everybody has solved them all.
+    Grade {
+        /// A text or CSV file with links. A name stands before its links, or above them.
+        file: PathBuf,
+        /// The numbers of the exercises that count, with commas between. The default is all.
+        #[arg(long, value_delimiter = ',', value_parser = grade::parse_number)]
+        exercises: Vec<u8>,
+    },
+    /// Add faults to a run, and find the smallest run that goes wrong.
+    #[command(after_help = EXAMPLES)]
+    Search {
+        #[command(flatten)]
+        link: Link,
+        /// What to look for. The default is lost-update, or duplicate for a scheduled job.
+        #[arg(long, value_parser = violations())]
+        bad: Option<Property>,
+        /// How many faults to add at most, from 0 to 4.
+        #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
+        faults: u8,
+        #[arg(long, help = kinds_help(), value_parser = |text: &str| Kinds::read(text, ','))]
+        kinds: Option<Kinds>,
+        /// How many states to visit at most. After that, the answer is incomplete.
+        #[arg(long, default_value_t = Search::BUDGET)]
+        budget: u64,
+        /// What to print.
+        #[arg(long, value_enum, default_value_t)]
+        format: Format,
+    },
+}
+
+#[derive(Args)]
+struct Link {
+    /// An address of the page, or only its query. The default is the page's first run.
+    #[arg(value_name = "LINK", value_parser = parse_link, default_value = "", hide_default_value = true)]
+    query: Query,
+}
+
+#[derive(Clone, Copy, Default, ValueEnum)]
+enum RunFormat {
+    #[default]
+    Text,
+    Json,
+    Svg,
+    Png,
+    Gif,
+}
+
+#[derive(Clone, Copy, Default, ValueEnum)]
+enum Format {
+    #[default]
+    Text,
+    Json,
+}
+
+/// The help for `--kinds`, from the table of faults.
+fn kinds_help() -> String {
+    let words = |frequency| {
+        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().frequency == frequency);
+        kinds.map(|kind| kind.word()).collect::<Vec<&str>>().join(",")
+    };
+    format!(
+        "Which faults to add, or none. The default is {}. For missed, stuck and stepdown it has {} \
+             too. There are also {}",
+        words(Frequency::Common),
+        words(Frequency::AgainstProgress),
+        words(Frequency::Rare)
+    )
+}
+
+fn main() -> ExitCode {
+    let output = match Command::parse() {
+        Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
+        Command::Check { query, format } => return check::check(&query, format),
+        Command::Run { link, format } => run(&link.query, format),
+        Command::Limits { link, format } => text_line(&limits(&link.query, format)),
+        Command::Search { link, bad, faults, kinds, budget, format } => {
+            let bad = bad.unwrap_or(Property::worst(link.query.params.workload));
+            let kinds = kinds.unwrap_or(Kinds::usual(bad));
+            let bounds = Bounds { property: bad, max_faults: faults, kinds };
+            text_line(&search(&link.query, bounds, budget, format))
+        }
+    };
+    print(output)
+}
+
+fn print(output: Output) -> ExitCode {
+    match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
+        // A reader such as `head` closes the pipe when it has seen enough.
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => {
+            eprintln!("error: cannot write the output: {error}");
+            ExitCode::FAILURE
+        }
+        Ok(()) | Err(_) => ExitCode::SUCCESS,
+    }
+}
+
+/// The query of a link, which can be a whole address.
+fn query_of(link: &str) -> &str {
+    let link = link.trim().split('#').next().unwrap_or_default();
+    match link.split_once('?') {
+        Some((page, query)) if !page.contains('=') => query,
+        None if link.contains("://") && !link.contains('=') => "",
+        Some(_) | None => link,
+    }
+}
+
+/// Reads the link of a run. The error names every mistake.
+fn parse_link(link: &str) -> Result<Query, String> {
+    let (query, notices) = Query::parse(query_of(link));
+    if let Some(rule) = why_refused(&query.params.settled()) {
+        eprintln!("notice: {rule}");
+    }
+    let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
+    others.iter().for_each(|notice| eprintln!("notice: {notice}"));
+    let mistakes: Vec<String> = mistakes.iter().map(|notice| notice.mistake()).collect();
+    if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
+}
+
+fn violations() -> impl TypedValueParser<Value = Property> {
+    let values = Property::SEARCHABLE
+        .iter()
+        .map(|bad| PossibleValue::new(bad.word()).help(property_clause(*bad)));
+    PossibleValuesParser::new(values).try_map(|word| Bounds::read_property(&word))
+}
+
+/// The bytes to print, or why there are none.
+type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
+
+fn run(query: &Query, format: RunFormat) -> Output {
+    let scene = Scene::of(query, Place::Page);
+    let Scene { run, verdict, .. } = &scene;
+    let picture = || diagram::plain(&scene, query.view.quiz);
+    match format {
+        RunFormat::Text => {
+            let (sentence, log) = (sentence(run), log_text(run));
+            text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
+        }
+        RunFormat::Json => text_line(&export::json(&Run::of(query.params), &query.print())),
+        RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
+        RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
+            Err("a terminal cannot show this format. Add `> FILE`.".into())
+        }
+        RunFormat::Png => Ok(pixels(&picture(), 2).encode_png()?),
+        RunFormat::Gif => {
+            let frames = diagram::frames(&scene);
+            let (first, _) = frames.first().ok_or("the story is empty")?;
+            let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
+            for (frame, milliseconds) in &frames {
+                gif.add(pixels(frame, 1).data(), *milliseconds)?;
+            }
+            Ok(gif.finish()?)
+        }
+    }
+}
+
+fn pixels(picture: &Picture, scale: u32) -> resvg::tiny_skia::Pixmap {
+    let size = (picture.width as u32 * scale, picture.height as u32 * scale);
+    export::pixels(&file(picture, Theme::Light), size)
+}
+
+/// A text with one line break at its end.
+fn text_line(text: &str) -> Output {
+    Ok([text.trim_end(), "\n"].concat().into())
+}
+
+/// The page's no-break spaces would defeat `grep`.
+fn plain(text: &str) -> String {
+    text.replace('\u{a0}', " ")
+}
+
+fn limits(query: &Query, format: Format) -> String {
+    let lock = query.params.settled();
+    let limits = Limits::of(&lock);
+    let link = |params| Query::from(params).print();
+    match format {
+        Format::Text => {
+            let mut text = format!("Lease: {}\n", exact(limits.lease));
+            for row in rows(&limits, &lock) {
+                text += &format!("  {:<42}{}\n", row.question, row.answer);
+                text.extend(row.witness.map(|run| format!("    locksim run '{}'\n", link(run))));
+            }
+            let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(&lock)).collect();
+            plain(&format!("{text}\n{}", notes.join(" ")))
+        }
+        Format::Json => {
+            let limit = |Limit { length, witness }| match length {
+                Ok(length) => json!({ "us": length, "witness": link(witness) }),
+                Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
+            };
+            let (loss, (form, worst)) = (limits.loss, limits.outage());
+            let forms = limits.outages.iter().map(|(form, it)| (form.word(), limit(*it)));
+            let mut outage = limit(worst);
+            outage["form"] = form.word().into();
+            outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
+            let json = json!({
+                "query": query.print(),
+                "freeze": limit(limits.freeze),
+                "outage": outage,
+                "takeover": limit(limits.takeover),
+
+                "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
+            });
+            format!("{json:#}")
+        }
+    }
+}
+
+fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String {
+    let params = query.params.settled();
+    let start = Instant::now();
+    let found = finish_with_progress(Search::new(&params, bounds).with_budget(budget));
+    match format {
+        Format::Text => {
+            let summary = SearchSummary::new(&params, &bounds, &found);
+            let last =
+                found.query().map_or(summary.bounds, |query| format!("locksim run '{query}'"));
+            plain(&format!(
+                "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
+                summary.asked,
+                property_clause(bounds.property),
+                answer_word(summary.answer),
+                summary.words
+            ))
+        }
+        Format::Json => {
+            let json = json!({
+                "query": query.print(),
+                "bad": bounds.property.word(),
+                "answer": answer_word(found.answer()).to_lowercase(),
+                "runs": found.runs,
+                "states": found.states,
+                "seconds": start.elapsed().as_secs_f64(),
+                "bounds": bounds_in_words(&Scope::new(&params, bounds)),
+                "counterexample": found.query(),
+            });
+            format!("{json:#}")
+        }
+    }
+}
+
+/// The spinner draws on standard error, and only if that is a terminal.
+fn finish_with_progress(mut search: Search) -> Findings {
+    let spinner = ProgressBar::new_spinner();
+    while search.advance(100_000) {
+        if spinner.elapsed() > PATIENCE {
+            let now = search.progress();
+            let percent = now.part * 100.0;
+            spinner.set_message(format!(
+                "Fault {}: {percent:.0} %, {}",
+                now.faults,
+                runs(now.runs)
+            ));
+        }
+    }
+    spinner.finish_and_clear();
+    search.findings()
+}

@@ -1,0 +1,380 @@
+//! The record of runs with real client programs, `conformance/clients.json`, and its comparison
+//! with the model.
+//!
+//! These clients are seen only from outside. The record holds what they did and no verdict, so each
+//! change of the model is compared with all runs again.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use locksim_model::{
+    ClientId, ClientRules, Duration, EventKind, Fault, GaveUp, Setup, Skip, Start, Time, Trace,
+    WorkloadKind,
+};
+use locksim_params::library::Message;
+use locksim_params::{Params, Query};
+use serde::{Deserialize, Serialize};
+
+/// How many of the model's runs a real one is compared with, where chance plays a part.
+pub const SEEDS: u32 = 200;
+
+/// How often each case is run.
+pub const REPEAT: usize = 3;
+
+/// How far a real time may lie outside the model's times. It was fixed before the first run.
+pub fn tolerance(workload: WorkloadKind) -> Duration {
+    // A leader writes only twice a second, and its renewals drift.
+    Duration::from_millis(if workload.keeps_lock() { 1_000 } else { 500 })
+}
+
+/// A link, and all its real runs.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Case {
+    /// What it has in common with its neighbours, such as a way to use the library.
+    pub group: String,
+    /// What happens, in a few words.
+    pub title: String,
+    /// The link of the model's run.
+    pub query: String,
+    /// The name by which the library's program knows what to do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub usage: Option<String>,
+    /// What starts the fault in a real run. `None`: its time in the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub moment: Option<Moment>,
+    /// What the real runs have beyond the link.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub variant: Option<Variant>,
+    /// For how many seconds the clients are watched.
+    pub seconds: u64,
+    /// Why runs differ from the model. A person writes this after looking into them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub explanation: Option<String>,
+    /// Every run, the oldest first.
+    #[serde(default)]
+    pub runs: Vec<Measurement>,
+}
+
+impl Case {
+    /// The settings of its link.
+    pub fn params(&self) -> Params {
+        Query::parse(&self.query).0.params.settled()
+    }
+
+    /// Whether it has been carried out often enough with the program of this hash.
+    pub fn is_run_with(&self, hash: &str) -> bool {
+        let counts = |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
+        self.runs.iter().filter(counts).count() >= REPEAT
+    }
+
+    /// The first line of its runs that has a message, from that message on.
+    pub fn line_with(&self, message: &Message) -> Option<&str> {
+        let mut lines = self.runs.iter().flat_map(|run| &run.messages);
+        lines.find(|line| line.starts_with(message.text)).map(String::as_str)
+    }
+
+    /// Whether the harness does the same in both.
+    pub fn is_same(&self, other: &Case) -> bool {
+        (&self.query, &self.usage, self.moment, self.variant)
+            == (&other.query, &other.usage, other.moment, other.variant)
+    }
+}
+
+/// The record as JSON, with a line for each case and for each run.
+///
+/// # Errors
+///
+/// Those of `serde_json`.
+pub fn print(record: &[Case]) -> serde_json::Result<String> {
+    let mut cases = Vec::new();
+    for case in record {
+        let head = serde_json::to_string(&Case { runs: Vec::new(), ..case.clone() })?;
+        let runs: Vec<_> = case.runs.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
+        cases.push(format!("{}\n  {}]}}", head.trim_end_matches("]}"), runs.join(",\n  ")));
+    }
+    Ok(format!("[\n{}\n]\n", cases.join(",\n")))
+}
+
+/// A moment of the holder's first renewal. The harness sees that renewal on the wire, so the fault
+/// comes at the worst moment even if the model is wrong about the library's timer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Moment {
+    /// The renewal is due, and does not get out.
+    Due,
+    /// It has got out, and is not answered yet.
+    Sent,
+    /// It is complete, though it may have needed several requests.
+    Done,
+}
+
+impl Moment {
+    /// How long after the renewal's first request it is.
+    pub fn delay(self) -> Duration {
+        Duration::from_millis(if self == Moment::Done { 400 } else { 0 })
+    }
+}
+
+/// A circumstance that a link cannot express.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Variant {
+    /// The work is one long query on the connection that holds the lock.
+    LongQuery,
+    /// Another transaction occupies the pooled connection on which the lock was taken.
+    BusyPool,
+    /// The cut is made in the kernel, as soon as A has the lock, so no keepalive probe is answered.
+    DeadHost,
+    /// A fault hits only the process that holds the lock, and not its child that does the work.
+    Orphan,
+    /// The client's configuration names the replica, which is 0.3 s behind.
+    KnownReplica,
+    /// The same, but replication hangs.
+    HangingReplica,
+    /// The same, but the replica has lost its connection.
+    LostReplica,
+}
+
+/// One real run.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Measurement {
+    /// The day, as in 2026-11-30.
+    pub date: String,
+    /// Server and client, with their versions.
+    pub programs: String,
+    /// The [hash](super::sources::Sources::hash) of the client's program. The oldest runs have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub hash: Option<String>,
+    /// For each message of the library's entry that a client printed: the line, from that message on.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub messages: Vec<String>,
+    /// The longest time for which the machine stood still, in milliseconds.
+    pub stall: u64,
+    /// What the clients did, or why the run could not be carried out.
+    pub timeline: Result<Timeline, String>,
+}
+
+/// What a client can be seen to do.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Action {
+    /// It leaves out a scheduled job.
+    Skips,
+    /// It gets the lock.
+    Acquires,
+    /// It leads for a second time.
+    LeadsAgain,
+    /// Its write is accepted.
+    Writes,
+    /// Its write is accepted, though another client has got the lock since it did.
+    WritesLate,
+    /// Its write fails.
+    IsRefused,
+    /// It stops leading, or stops its work.
+    Quits,
+    /// It stops waiting for the lock.
+    GivesUp,
+}
+
+impl fmt::Display for Action {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(match self {
+            Action::Skips => "skips the job",
+            Action::Acquires => "gets the lock",
+            Action::LeadsAgain => "leads again",
+            Action::Writes => "writes",
+            Action::WritesLate => "last writes as the old holder",
+            Action::IsRefused => "cannot write",
+            Action::Quits => "stops",
+            Action::GivesUp => "stops waiting",
+        })
+    }
+}
+
+/// A client's letter, and what it does.
+pub type Milestone = (char, Action);
+
+/// So many writes of a leader can fall on either side of a takeover by chance.
+const FEW_WRITES: u32 = 3;
+
+/// When each client first did each action, up to the end of its first turn, in milliseconds. Of late
+/// writes, the last one counts. A skip has the time of its timer.
+#[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Timeline(BTreeMap<char, BTreeMap<Action, u64>>);
+
+impl Timeline {
+    /// Sums up a log that is in order of time. This serves real runs and the model's alike.
+    pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
+        let (mut timeline, mut holder, leads) = (Timeline::default(), None, workload.keeps_lock());
+        let (mut turns, mut late_writes) = (BTreeMap::new(), 0);
+        for (at, (client, action)) in log {
+            let (times, turn) =
+                (timeline.0.entry(client).or_default(), turns.entry(client).or_insert(0));
+            if action == Action::Acquires {
+                (holder, *turn) = (Some(client), *turn + 1);
+            }
+            let action = match (action, *turn) {
+                (Action::Acquires, 2) if leads => Action::LeadsAgain,
+                (_, 2..) | (Action::Skips, 1) => continue,
+                (Action::Writes, _) if holder != Some(client) => {
+                    late_writes += 1;
+                    times.extend(
+                        (!leads || late_writes > FEW_WRITES).then_some((Action::WritesLate, at)),
+                    );
+                    continue;
+                }
+                // A leader's first write would only tell how long its program takes to warm up.
+                (Action::Writes, _) if leads => continue,
+                (action, _) => action,
+            };
+            times.entry(action).or_insert(at);
+        }
+        timeline
+    }
+
+    /// The model's run, begun `shift` later. That moves it against the ticks of the service.
+    fn of_model(params: Params, library: ClientRules, shift: Duration, seconds: u64) -> Timeline {
+        let later = |_, fault: Fault| match fault.start {
+            Start::At(at) => Some(fault.starting(Start::At(at + shift))),
+            Start::After { .. } => Some(fault),
+        };
+        let (starts, faults) = (params.starts.later(shift), params.faults.filter_map(later));
+        let events =
+            Trace::of(Setup { library, ..Params { starts, faults, ..params }.setup() }).events;
+        let mut due = [Time::ZERO; ClientId::MOST];
+        let log = events.into_iter().filter_map(|event| {
+            let mut at = event.at;
+            let (client, action) = match event.kind {
+                EventKind::Due { .. } => {
+                    due[event.client()?.index()] = at;
+                    return None;
+                }
+                EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+                    at = due[event.client()?.index()];
+                    (event.client()?, Action::Skips)
+                }
+                EventKind::Acquired { .. } => (event.client()?, Action::Acquires),
+                EventKind::WriteAccepted { write, .. } => (write.client, Action::Writes),
+                EventKind::WriteRejected { write, .. } => (write.client, Action::IsRefused),
+                EventKind::GaveUp { why: GaveUp::OutOfTries } => (event.client()?, Action::GivesUp),
+                // Libraries report the lost session of a waiter much later, or never.
+                EventKind::GaveUp { why: GaveUp::SessionEnded } => return None,
+                EventKind::GaveUp { .. } | EventKind::Stopped { .. } => {
+                    (event.client()?, Action::Quits)
+                }
+                _ => return None,
+            };
+            Some(((at - shift).as_micros() / 1_000, (client.letter(), action)))
+        });
+        Timeline::of(params.workload, log.take_while(|(at, _)| *at < seconds * 1_000))
+    }
+
+    /// Whether A had the lock until its write, or until the end if it leads.
+    pub fn is_kept(&self) -> bool {
+        let (next, done) = (self.time(('B', Action::Acquires)), self.time(('A', Action::Writes)));
+        self.time(('A', Action::Quits)).is_none()
+            && next.is_none_or(|next| done.is_some_and(|it| it <= next))
+    }
+
+    /// When the last thing happened, in milliseconds.
+    pub fn end(&self) -> Option<u64> {
+        self.0.values().flat_map(BTreeMap::values).copied().max()
+    }
+
+    /// When this happened, in milliseconds.
+    pub fn time(&self, (client, action): Milestone) -> Option<u64> {
+        self.0.get(&client)?.get(&action).copied()
+    }
+
+    /// All that happened.
+    pub fn milestones(&self) -> impl Iterator<Item = Milestone> {
+        self.0.iter().flat_map(|(&client, times)| times.keys().map(move |&it| (client, it)))
+    }
+}
+
+/// The model's runs of a case.
+#[derive(Clone, Debug)]
+pub struct Prediction {
+    /// One for each seed.
+    pub timelines: Vec<Timeline>,
+    tolerance: Duration,
+}
+
+impl Prediction {
+    /// Runs the first `seconds` of a setup, with every seed.
+    pub fn of(params: &Params, seconds: u64) -> Prediction {
+        Prediction::sample(params, seconds, SEEDS)
+    }
+
+    /// Nobody knows where a real server is in its round of ticks, so the runs begin all over it.
+    /// In half of them the library is as lucky as it can be.
+    pub(super) fn sample(params: &Params, seconds: u64, seeds: u32) -> Prediction {
+        const PHASES: u32 = 8;
+        let (setup, cycle) = (params.setup(), params.profile().cycle);
+        let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
+            let library = if (seed / PHASES).is_multiple_of(2) {
+                setup.library
+            } else {
+                setup.library.luckiest()
+            };
+            let shift = cycle * (seed % PHASES).into() / PHASES.into();
+            Timeline::of_model(Params { seed, ..*params }, library, shift, seconds)
+        });
+        // The model takes the latest timer, and a real one can be on time.
+        let lateness = if params.has_renewals() { setup.library.lateness } else { Duration::ZERO };
+        Prediction {
+            timelines: timelines.collect(),
+            tolerance: tolerance(params.workload) + lateness,
+        }
+    }
+
+    /// All that happens in some run, of the model or of these real ones.
+    pub fn milestones<'a>(
+        &'a self,
+        real: impl IntoIterator<Item = &'a Timeline>,
+    ) -> BTreeSet<Milestone> {
+        self.timelines.iter().chain(real).flat_map(Timeline::milestones).collect()
+    }
+
+    /// When something happens in the model, in words. `range` writes the earliest and the latest time.
+    pub fn times(&self, milestone: Milestone, range: impl Fn(u64, u64) -> String) -> String {
+        let times = || self.timelines.iter().filter_map(|it| it.time(milestone));
+        match times().min().zip(times().max()) {
+            None => "no".into(),
+            Some((least, most)) if times().count() == self.timelines.len() => range(least, most),
+            Some((least, most)) => range(least, most) + ", or no",
+        }
+    }
+
+    /// A line for each thing that happens in a real run or in the model, with the times of both in
+    /// milliseconds.
+    pub fn table(&self, run: &Measurement) -> Vec<String> {
+        let real = match &run.timeline {
+            Ok(real) => real,
+            Err(why) => return vec![format!("failed: {why}")],
+        };
+        let line = |milestone @ (client, action)| {
+            let real = real.time(milestone).map_or("no".into(), |it| it.to_string());
+            let model = self.times(milestone, |least, most| format!("{least} to {most}"));
+            format!("{client} {action}: real {real}, model {model}")
+        };
+        self.milestones([real]).into_iter().map(line).collect()
+    }
+
+    /// Whether the same things happen in some of the model's runs, and each real time lies within
+    /// the times of those runs.
+    pub fn agrees_with(&self, run: &Measurement) -> bool {
+        let Ok(real) = &run.timeline else { return false };
+        let alike: Vec<_> =
+            self.timelines.iter().filter(|it| it.milestones().eq(real.milestones())).collect();
+        let slack = self.tolerance.as_millis();
+        let is_in_time = |milestone| {
+            let times =
+                || alike.iter().filter_map(|it| it.time(milestone).zip(real.time(milestone)));
+            times().any(|(model, real)| model <= real + slack)
+                && times().any(|(model, real)| real <= model + slack)
+        };
+        !alike.is_empty() && real.milestones().all(is_in_time)
+    }
+}

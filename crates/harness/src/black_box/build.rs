@@ -1,0 +1,179 @@
+//! Installs what a program depends on, and builds it.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, ensure};
+use locksim_conformance::sources::Sources;
+use locksim_params::library::Language;
+use tokio::process::Command;
+
+use crate::sandbox::Sandbox;
+use crate::servers::complete;
+
+/// What is built stays here for the next time.
+const CACHE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/programs");
+
+/// Debian's own Python, which every user can run.
+const PYTHON: &str = "/usr/bin/python3";
+
+const COPY_DEPENDENCIES: &str =
+    "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
+
+/// A JVM starts hundreds of times, and has little to do.
+const JVM: [&str; 6] = [
+    "-Xmx64m",
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:-UsePerfData",
+    "-XX:+UnlockDiagnosticVMOptions",
+    "-XX:-BytecodeVerificationRemote",
+];
+
+/// A program that can be started.
+#[derive(Clone)]
+pub struct Build {
+    /// The hash of its sources.
+    pub hash: String,
+    language: Language,
+    folder: PathBuf,
+    dependencies: PathBuf,
+}
+
+/// The programs that are built, by the hashes of their sources.
+#[derive(Default)]
+pub struct Builds {
+    built: BTreeMap<String, Build>,
+    /// For a folder of the cache, its copy in the sandbox.
+    copies: BTreeMap<PathBuf, PathBuf>,
+}
+
+impl Builds {
+    /// Builds a program, unless that was done before.
+    pub async fn provide(&mut self, sandbox: &Sandbox, sources: &Sources) -> Result<Build> {
+        let (hash, language) = (sources.hash(), sources.language);
+        if let Some(build) = self.built.get(&hash) {
+            return Ok(build.clone());
+        }
+        let mut dependencies = install(sources).await?;
+        let mut folder =
+            cached(sources, async |it| compile(language, it, &dependencies).await).await?;
+        if language == Language::Python {
+            // It does not run as root, and may not be allowed into the project's folder.
+            dependencies = self.copy(sandbox, dependencies).await?;
+            folder = self.copy(sandbox, folder).await?;
+        }
+        let build = Build { hash: hash.clone(), language, folder, dependencies };
+        Ok(self.built.entry(hash).or_insert(build).clone())
+    }
+
+    async fn copy(&mut self, sandbox: &Sandbox, folder: PathBuf) -> Result<PathBuf> {
+        if let Some(copy) = self.copies.get(&folder) {
+            return Ok(copy.clone());
+        }
+        let copy = sandbox.folder("program")?;
+        complete(Command::new("cp").arg("-aT").args([&folder, &copy])).await?;
+        Ok(self.copies.entry(folder).or_insert(copy).clone())
+    }
+}
+
+/// The folder of the cache with some files, after `make` has worked in it once.
+async fn cached(sources: &Sources, make: impl AsyncFnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
+    let folder = Path::new(CACHE).join(sources.hash());
+    if !folder.exists() {
+        // A build that was interrupted must not pass for a complete one.
+        let draft = folder.with_extension("draft");
+        let _ = fs::remove_dir_all(&draft);
+        fs::create_dir_all(&draft)?;
+        for (name, text) in &sources.files {
+            fs::write(draft.join(name), text)?;
+        }
+        println!("Building {}", sources.files.keys().cloned().collect::<Vec<_>>().join(", "));
+        make(&draft).await.with_context(|| format!("the build in {} fails", draft.display()))?;
+        fs::rename(draft, &folder)?;
+    }
+    Ok(folder)
+}
+
+/// The folder with the packages that the manifest of a program pins.
+async fn install(sources: &Sources) -> Result<PathBuf> {
+    let (manifests, program, arguments): (&[&str], _, &[&str]) = match sources.language {
+        Language::Go => (&["go.mod", "go.sum"], "go", &["mod", "download"]),
+        Language::Java => {
+            (&["pom.xml"], "mvn", &["-q", "-B", COPY_DEPENDENCIES, "-DoutputDirectory=."])
+        }
+        Language::JavaScript => (&["package.json", "package-lock.json"], "npm", &["ci"]),
+        Language::Python => (
+            &["requirements.txt"],
+            PYTHON,
+            &["-m", "pip", "install", "--target=.", "-r", "requirements.txt"],
+        ),
+    };
+    let (is_go, mut manifest) = (sources.language == Language::Go, sources.clone());
+    ensure!(
+        !is_go || has_recent_go().await,
+        "this program needs Go 1.21 or later: https://go.dev/dl"
+    );
+    manifest.files.retain(|name, _| manifests.contains(&name.as_str()));
+    cached(&manifest, async |it| {
+        complete(Command::new(program).args(arguments).current_dir(it)).await
+    })
+    .await
+}
+
+/// From 1.21 on, Go fetches the release that a module asks for.
+async fn has_recent_go() -> bool {
+    let answer = Command::new("go").args(["env", "GOTOOLCHAIN"]).output().await;
+    answer.is_ok_and(|it| !it.stdout.trim_ascii().is_empty())
+}
+
+async fn compile(language: Language, folder: &Path, dependencies: &Path) -> Result<()> {
+    match language {
+        Language::Go => {
+            let build = ["build", "-buildvcs=false", "-ldflags=-s -w", "-o", "main"];
+            complete(Command::new("go").args(build).current_dir(folder)).await
+        }
+        Language::Java => {
+            let mut javac = Command::new("javac");
+            javac.arg("-cp").arg(dependencies.join("*")).args(["Main.java", "Harness.java"]);
+            complete(javac.current_dir(folder)).await
+        }
+        Language::JavaScript => {
+            Ok(symlink(dependencies.join("node_modules"), folder.join("node_modules"))?)
+        }
+        Language::Python => Ok(()),
+    }
+}
+
+impl Build {
+    /// The command that starts it in a folder of the sandbox.
+    pub fn command(&self, sandbox: &Sandbox, place: &Path, is_library: bool) -> Result<Command> {
+        let Build { folder, dependencies, .. } = self;
+        let mut command = match self.language {
+            Language::Go => sandbox.command(folder.join("main")),
+            Language::Java => sandbox.command("java"),
+            Language::JavaScript => sandbox.command("node"),
+            // Patroni starts PostgreSQL, which refuses to run as root.
+            Language::Python if is_library => sandbox.unprivileged(PYTHON, place)?,
+            // Our own script may need root for its packet filter.
+            Language::Python => sandbox.command(PYTHON),
+        };
+        match self.language {
+            Language::Go => &mut command,
+            Language::Java => {
+                let path = std::env::join_paths([folder, &dependencies.join("*")])?;
+                command.args(JVM).arg("-cp").arg(path).arg("Main")
+            }
+            Language::JavaScript => command.arg(folder.join("main.mjs")),
+            Language::Python => command
+                .env("PYTHONPATH", dependencies)
+                .env("HOME", place)
+                .arg("-B")
+                .arg(folder.join("main.py")),
+        }
+        .current_dir(place);
+        Ok(command)
+    }
+}

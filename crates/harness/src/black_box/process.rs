@@ -1,0 +1,248 @@
+//! A client's program, with all processes that it starts. `docs/real-servers.md` says how it talks.
+
+use std::fs::{self, File};
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::process::{ExitStatus, Stdio};
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use locksim_conformance::clients::{Action, Case, Milestone, Variant};
+use locksim_model::{self, ClientId, Extent, FaultKind, Protocol, Target};
+use locksim_params::Params;
+use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
+use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
+use tokio::process::{Child, ChildStdin, ChildStdout};
+use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
+use tokio::time::{sleep, timeout};
+
+use super::backend::Backend;
+use super::build::Build;
+use crate::proxy::Proxy;
+use crate::sandbox::{Sandbox, inhabitants};
+use crate::servers::START;
+use crate::time::{Stamp, real};
+
+/// Where clients report what they do.
+pub type Log = UnboundedSender<(Stamp, Milestone)>;
+
+/// A client. Its processes end when this is dropped.
+pub struct Script {
+    child: Child,
+    group: Pid,
+    folder: PathBuf,
+    /// Lets it ask for the lock, unless it is still busy with the last time.
+    pub asks: UnboundedSender<()>,
+    /// Its way to each server.
+    pub proxies: Vec<Proxy>,
+    /// Server and client, with their versions.
+    pub programs: String,
+}
+
+impl Script {
+    /// Starts a client, and waits until it is ready to ask for the lock.
+    pub async fn start(
+        sandbox: &Sandbox,
+        case: &Case,
+        build: &Build,
+        backend: &Backend,
+        name: ClientId,
+        lock: &str,
+        log: Log,
+    ) -> Result<Script> {
+        let (params, folder) = (case.params(), sandbox.folder("client")?);
+        let mut proxies = Vec::new();
+        for server in backend.addresses() {
+            proxies.push(Proxy::open(sandbox.address(), server, real(params.latency)).await?);
+        }
+        let mut child = build
+            .command(sandbox, &folder, params.library().is_some())?
+            .envs(environment(case, name, backend, &proxies))
+            .env("LOCK_NAME", lock)
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(File::create(folder.join("log"))?)
+            .process_group(0)
+            .spawn()
+            .context("the program cannot be started")?;
+        let group = child.id().and_then(|id| Pid::from_raw(id as i32));
+        let pipes = child.stdin.take().zip(child.stdout.take());
+        let (group, (input, output)) = group.zip(pipes).context("a client ended at once")?;
+        let mut lines = BufReader::new(output).lines();
+        let first = timeout(START, lines.next_line()).await.unwrap_or(Ok(None))?;
+        let (asks, asked) = mpsc::unbounded_channel();
+        let mut script = Script { child, group, folder, asks, proxies, programs: String::new() };
+        script.programs = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
+            .with_context(|| format!("{name} is not ready: {}", script.last_line()))?
+            .into();
+        let on_miss = Miss::of(&params, case.variant);
+        tokio::spawn(Conversation { name, input, lines, asked, on_miss, log }.hold());
+        Ok(script)
+    }
+
+    /// Sends a signal to all its processes, as a fault of its whole host would.
+    pub fn signal(&self, signal: Signal) -> Result<()> {
+        let result = kill_process_group(self.group, signal);
+        // Patroni's PostgreSQL leaves the group. It ends at once on SIGQUIT too, and then leaves no
+        // shared memory behind.
+        let signal = if signal == Signal::KILL { Signal::QUIT } else { signal };
+        for process in inhabitants(&self.folder) {
+            if getpgid(Some(process)).is_ok_and(|group| group != self.group) {
+                // It may have ended meanwhile.
+                let _ = kill_process(process, signal);
+            }
+        }
+        result.context("a client was gone before its fault")
+    }
+
+    /// Sends a signal only to the process that holds the lock.
+    pub fn signal_holder(&self, signal: Signal) -> Result<()> {
+        let named = fs::read_to_string(self.folder.join("holder.pid")).ok();
+        let named = named.and_then(|text| Pid::from_raw(text.trim().parse().ok()?));
+        Ok(kill_process(named.unwrap_or(self.group), signal)?)
+    }
+
+    /// A program that has failed must not pass for a client that waits. A signal may end it only if
+    /// it `is_ended` by a fault of the case.
+    pub fn require_no_failure(&mut self, is_ended: bool) -> Result<()> {
+        let is_fine = |status: ExitStatus| status.success() || is_ended && status.code().is_none();
+        ensure!(
+            self.child.try_wait()?.is_none_or(is_fine),
+            "a client failed: {}",
+            self.last_line()
+        );
+        Ok(())
+    }
+
+    /// All that it has logged.
+    pub fn output(&self) -> String {
+        String::from_utf8_lossy(&fs::read(self.folder.join("log")).unwrap_or_default()).into()
+    }
+
+    fn last_line(&self) -> String {
+        self.output().trim().lines().last().unwrap_or_default().into()
+    }
+}
+
+impl Drop for Script {
+    fn drop(&mut self) {
+        // It may have ended by itself.
+        let _ = self.signal(Signal::KILL);
+    }
+}
+
+fn environment(
+    case: &Case,
+    name: ClientId,
+    backend: &Backend,
+    proxies: &[Proxy],
+) -> Vec<(&'static str, String)> {
+    let params = case.params();
+    let seconds = |length: sim::Duration| real(length).as_secs_f64().to_string();
+    let list =
+        |all: Vec<SocketAddr>| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
+    let servers = list(proxies.iter().map(Proxy::address).collect());
+    let variant = case.variant.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
+    let skew = params.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
+        (FaultKind::Jump, Extent::By(by)) if fault.target == Target::Client(name) => {
+            Some(seconds(by))
+        }
+        _ => None,
+    });
+    let replica = backend.replica().filter(|_| case.variant.is_some());
+    let all = [
+        ("LOCK_USAGE", case.usage.clone()),
+        ("LOCK_CLIENT", Some(name.to_string())),
+        ("LOCK_SERVERS", Some(servers)),
+        ("LOCK_WORK", Some(seconds(params.work))),
+        ("LOCK_LEADS", Some(params.workload.keeps_lock().to_string())),
+        ("LOCK_SKEW", skew),
+        ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
+        // Only our own scripts need these.
+        ("LOCK_DIRECT", Some(list(backend.addresses()))),
+        ("LOCK_VARIANT", variant),
+        ("LOCK_LINK", Some(case.query.clone())),
+    ];
+    all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
+}
+
+/// What follows a call that ends without the lock.
+#[derive(Clone, Copy)]
+enum Miss {
+    Report(Action),
+    /// The library has no limit to its tries, but throws in an outage. Its caller tries again.
+    AskAgain,
+    Ignore,
+}
+
+impl Miss {
+    fn of(params: &Params, variant: Option<Variant>) -> Miss {
+        if params.workload.is_scheduled() {
+            Miss::Report(Action::Skips)
+        } else if params.tries.is_some() || variant == Some(Variant::HangingReplica) {
+            Miss::Report(Action::GivesUp)
+        } else if params.workload.keeps_lock()
+            || matches!(params.profile().protocol, Protocol::Keys(_))
+        {
+            Miss::AskAgain
+        } else {
+            Miss::Ignore
+        }
+    }
+}
+
+/// Tells a program when to ask for the lock, and passes on what it says.
+struct Conversation {
+    name: ClientId,
+    input: ChildStdin,
+    lines: Lines<BufReader<ChildStdout>>,
+    asked: UnboundedReceiver<()>,
+    on_miss: Miss,
+    log: Log,
+}
+
+impl Conversation {
+    /// Goes on until the program or the run ends.
+    async fn hold(mut self) -> Option<()> {
+        loop {
+            self.asked.recv().await?;
+            let due = Stamp::now();
+            while !self.call().await? {
+                match self.on_miss {
+                    Miss::AskAgain => sleep(Duration::from_millis(100)).await,
+                    Miss::Report(action) => {
+                        self.report(
+                            if action == Action::Skips { due } else { Stamp::now() },
+                            action,
+                        )?;
+                        break;
+                    }
+                    Miss::Ignore => break,
+                }
+            }
+            // A timer that fires during a job starts no other one.
+            while self.asked.try_recv().is_ok() {}
+        }
+    }
+
+    /// Returns whether the program got the lock.
+    async fn call(&mut self) -> Option<bool> {
+        self.input.write_all(b"\n").await.ok()?;
+        let mut had_lock = false;
+        loop {
+            let line = self.lines.next_line().await.ok()??;
+            if line == "done" {
+                return Some(had_lock);
+            }
+            // `consul lock` prints lines of its own, too.
+            if let Ok(action) = serde_json::from_value::<Action>(line.into()) {
+                had_lock |= action == Action::Acquires;
+                self.report(Stamp::now(), action)?;
+            }
+        }
+    }
+
+    fn report(&self, at: Stamp, action: Action) -> Option<()> {
+        self.log.send((at, (self.name.letter(), action))).ok()
+    }
+}

@@ -1,0 +1,205 @@
+//! One run, with its servers and its clients.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, bail};
+use locksim_conformance::clients::{Action, Case, Measurement, Milestone, Timeline, Variant};
+use locksim_model::{ClientId, Time};
+use locksim_params::Params;
+use rustix::process::Signal;
+use tokio::sync::mpsc;
+use tokio::time::{sleep, timeout};
+
+use super::backend::{Backend, SharedServers};
+use super::build::Build;
+use super::process::Script;
+use super::schedule::{self, Operation};
+use crate::run::Stalls;
+use crate::sandbox::Sandbox;
+use crate::servers::START;
+use crate::time::{Stamp, real, sleep_until};
+
+const A: ClientId = ClientId::A;
+
+/// So much of a line with a message is kept.
+const LONGEST_MESSAGE: usize = 100;
+
+/// A run whose servers and clients are ready.
+pub struct Trial<'a> {
+    case: &'a Case,
+    build: &'a Build,
+    params: Params,
+    clients: Vec<Script>,
+    backend: Backend,
+    sandbox: Sandbox,
+    log: mpsc::UnboundedReceiver<(Stamp, Milestone)>,
+}
+
+impl<'a> Trial<'a> {
+    /// Starts the servers and the clients.
+    pub async fn prepare(
+        whole: &Sandbox,
+        shared: &SharedServers,
+        case: &'a Case,
+        build: &'a Build,
+    ) -> Result<Trial<'a>> {
+        let (params, sandbox) = (case.params(), whole.part()?);
+        let starting = Backend::start([whole, &sandbox], shared, &params, case.variant);
+        let backend = timeout(START, starting).await.context("the server does not answer")??;
+        let lock = format!("lock-{:x}", fastrand::u64(..));
+        let (sender, log) = mpsc::unbounded_channel();
+        let mut clients = Vec::new();
+        for name in params.setup().client_ids() {
+            clients.push(
+                Script::start(&sandbox, case, build, &backend, name, &lock, sender.clone()).await?,
+            );
+        }
+        Ok(Trial { case, build, params, clients, backend, sandbox, log })
+    }
+
+    /// Carries the run out. From here on it counts, whatever goes wrong.
+    pub async fn measure(mut self) -> Measurement {
+        let stalls = Stalls::watch();
+        let mut timeline = self.watch().await;
+        let (stall, messages) = (stalls.longest().as_millis() as u64, self.messages());
+        let programs = self.clients[A.index()].programs.clone();
+        drop(self.clients);
+        if let Backend::Postgres(postgres) = self.backend {
+            timeline = postgres.stop().await.and(timeline);
+        }
+        // Daemons need a moment to end by themselves.
+        sleep(Duration::from_millis(300)).await;
+        Measurement {
+            date: jiff::Zoned::now().date().to_string(),
+            programs,
+            hash: Some(self.build.hash.clone()),
+            messages,
+            stall,
+            timeline: self.sandbox.clear().await.and(timeline).map_err(|it| format!("{it:#}")),
+        }
+    }
+
+    /// The messages of the library's entry that the clients have printed.
+    fn messages(&self) -> Vec<String> {
+        let output: String = self.clients.iter().map(Script::output).collect();
+        let known = self.params.library().into_iter().flat_map(|library| library.messages);
+        let lines = known.filter_map(|message| output[output.find(message.text)?..].lines().next());
+        lines.map(|line| line.chars().take(LONGEST_MESSAGE).collect()).collect()
+    }
+
+    async fn watch(&mut self) -> Result<Timeline> {
+        self.break_replication().await;
+        let asked = Stamp::now();
+        self.clients[A.index()].asks.send(())?;
+        // Programs take a while to start, so time counts from the moment when A has the lock.
+        let first = timeout(START, self.log.recv()).await.ok().flatten();
+        let (heard, first) = first.context("A does not get the lock")?;
+        let mut start = if first.1 == Action::Acquires { heard } else { asked };
+        let mut log = vec![(heard.since(start), first)];
+        self.start_timers(start);
+
+        let operations = schedule::of(self.case)?;
+        let mut faults_start = start;
+        if let Some(((first, _), moment)) = operations.first().zip(self.case.moment) {
+            let due = real(first.since(Time::ZERO).saturating_sub(moment.delay()));
+            faults_start = self.first_renewal(start.after(due)).await?.before(due);
+        }
+        for &(at, operation) in &operations {
+            let at = faults_start.after(real(at.since(Time::ZERO)));
+            // Even a sleep of no length could let the renewal through.
+            if at > Stamp::now() {
+                sleep_until(at).await;
+            }
+            self.carry_out(operation).await?;
+        }
+        // A leader's times depend only on its renewals, and Patroni has begun those long before.
+        if self.params.workload.keeps_lock() {
+            start = faults_start;
+        }
+        sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;
+        for (name, client) in self.params.setup().client_ids().zip(&mut self.clients) {
+            let ends = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(name, signal));
+            client.require_no_failure(operations.iter().any(|(_, it)| ends.contains(it)))?;
+        }
+        let rest = std::iter::from_fn(|| self.log.try_recv().ok());
+        log.extend(rest.map(|(at, milestone)| (at.since(start), milestone)));
+        let log = log.into_iter().map(|(at, milestone)| (at.as_millis() as u64, milestone));
+        Ok(Timeline::of(self.params.workload, log))
+    }
+
+    async fn break_replication(&self) {
+        match (self.case.variant, self.backend.replica()) {
+            (Some(Variant::HangingReplica), Some((_, way))) => way.cut(),
+            (Some(Variant::LostReplica), Some((_, way))) => {
+                way.refuse(true);
+                // The client has to notice that.
+                sleep(Duration::from_secs(1)).await;
+            }
+            _ => {}
+        }
+    }
+
+    /// Lets the other clients ask for the lock, and all of them again in each period of a job.
+    fn start_timers(&self, start: Stamp) {
+        let setup = self.params.setup();
+        for name in setup.client_ids() {
+            let first = start.after(real(setup.clients[name].start.since(Time::ZERO)));
+            let times = std::iter::successors(Some(first), move |at| {
+                Some(at.after(real(setup.workload.period()?)))
+            });
+            let asks = self.clients[name.index()].asks.clone();
+            tokio::spawn(async move {
+                for at in times.skip((name == A).into()) {
+                    sleep_until(at).await;
+                    if asks.send(()).is_err() {
+                        break;
+                    }
+                }
+            });
+        }
+    }
+
+    /// Waits for A's renewal that the model expects at about `due`, and returns its time.
+    async fn first_renewal(&self, due: Stamp) -> Result<Stamp> {
+        let interval = real(self.params.setup().renewal_interval());
+        sleep_until(due.before(interval / 2)).await;
+        let proxies = self.clients[A.index()].proxies.iter();
+        let request = futures::future::select_all(proxies.map(|it| Box::pin(it.next_request())));
+        timeout(interval * 2, request).await.context("A does not renew")?;
+        Ok(Stamp::now())
+    }
+
+    async fn carry_out(&mut self, operation: Operation) -> Result<()> {
+        let Trial { sandbox, clients, backend, case, .. } = self;
+        let proxies = |name: ClientId| clients[name.index()].proxies.iter();
+        match operation {
+            Operation::Signal(name, signal) if case.variant == Some(Variant::Orphan) => {
+                clients[name.index()].signal_holder(signal)?
+            }
+            Operation::Signal(name, signal) => clients[name.index()].signal(signal)?,
+            Operation::Cut(name, true) => proxies(name).for_each(|it| it.cut()),
+            Operation::Cut(name, false) => proxies(name).for_each(|it| it.restore()),
+            Operation::Swallow(name, begins) => proxies(name).for_each(|it| it.swallow(begins)),
+            Operation::Refuse(name, begins) => proxies(name).for_each(|it| it.refuse(begins)),
+            Operation::KillServers => {
+                backend.programs()?.into_iter().try_for_each(|it| it.kill())?
+            }
+            Operation::StartServers => {
+                for program in backend.programs()? {
+                    program.restart().await?;
+                }
+            }
+            Operation::EndSession(name) => {
+                let Backend::Postgres(postgres) = backend else {
+                    bail!("only PostgreSQL can end a session");
+                };
+                postgres.terminate(sandbox, name).await?
+            }
+            Operation::Failover => {
+                let primary = backend.fail_over(sandbox).await?;
+                clients.iter().flat_map(|it| &it.proxies).for_each(|it| it.lead_to(primary));
+            }
+        }
+        Ok(())
+    }
+}

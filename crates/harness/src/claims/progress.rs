@@ -1,0 +1,70 @@
+//! Claims about a job that runs twice, a holder that hangs, and an outage.
+
+use locksim_model::{ClientId, ServiceKind};
+
+use super::{Claim, Tried, any, range};
+
+const TWICE: &str = "A short job runs twice in one period if the second timer is 2 s late.";
+const HUNG: &str = "A holder whose work hangs for 8 s keeps a lease of 2 s, since it still renews.";
+
+pub const CLAIMS: &[Claim] = &[
+    Claim {
+        service: ServiceKind::Etcd,
+        claim: TWICE,
+        queries: &["workload=cron&scenario=late&pause=2&lease=30&latency=5"; 3],
+        concerns: any,
+        judge: sent_twice,
+    },
+    Claim {
+        service: ServiceKind::Redis,
+        claim: TWICE,
+        queries: &["service=redis&workload=cron&scenario=late&pause=2&lease=30&latency=5"; 3],
+        concerns: any,
+        judge: sent_twice,
+    },
+    Claim {
+        service: ServiceKind::Etcd,
+        claim: HUNG,
+        queries: &["lease=2&renew=on&scenario=custom&faults=hang:A:work:8&latency=5"; 3],
+        concerns: any,
+        judge: |tried| held_until(tried, 8.5),
+    },
+    Claim {
+        service: ServiceKind::Redis,
+        claim: HUNG,
+        queries: &["service=redis&lease=2&renew=on&scenario=custom&faults=hang:A:work:8&latency=5";
+            3],
+        concerns: any,
+        judge: |tried| held_until(tried, 8.5),
+    },
+    Claim {
+        service: ServiceKind::Etcd,
+        claim: "A lease of 6 s outlasts an outage of 8 s in which the cluster has no quorum.",
+        queries: &[
+            "lease=6&work=15&starts=0,14&scenario=custom&faults=outage:service:1:8&latency=5",
+        ],
+        concerns: any,
+        judge: |tried| held_until(tried, 15.0),
+    },
+    Claim {
+        service: ServiceKind::Redis,
+        claim: "A lease of 4 s ends during an outage of 6 s in which no client is answered.",
+        queries: &["service=redis&lease=4&renew=on&work=10&starts=0,9&scenario=custom&faults=outage:service:1:6&latency=5";
+            3],
+        concerns: any,
+        judge: |tried| held_until(tried, 4.0),
+    },
+];
+
+fn sent_twice(tried: &[Tried]) -> (String, bool) {
+    let twice = tried.iter().filter(|run| run.trace().outcome.duplicates == 1).count();
+    (format!("Both clients did the job in {twice} of {} runs.", tried.len()), twice == tried.len())
+}
+
+/// Whether A's lock ended within half a second after `expected` seconds.
+fn held_until(tried: &[Tried], expected: f64) -> (String, bool) {
+    let ends: Vec<f64> = tried.iter().filter_map(|run| Some(run.held(ClientId::A)?.1)).collect();
+    let agreed =
+        ends.len() == tried.len() && ends.iter().all(|end| (0.0..0.5).contains(&(end - expected)));
+    (format!("A had the lock until {}.", range(&ends)), agreed)
+}

@@ -1,0 +1,251 @@
+//! Compares a real run with the model's run of the same setup.
+
+use std::time::Duration;
+
+use locksim_conformance::{Difference, RunResult};
+use locksim_model::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
+use locksim_params::Params;
+use locksim_view::text::{actor_name, stored_name};
+
+use crate::lengths::{Length, lengths};
+use crate::run::Observed;
+
+/// How two runs compare.
+pub struct Comparison {
+    /// What differs and should not.
+    pub differences: Vec<Difference>,
+    /// All lengths, whether they agree or not.
+    pub lengths: Vec<Length>,
+    stalls: u32,
+}
+
+impl Comparison {
+    /// All that does not agree.
+    pub fn result(&self) -> RunResult {
+        let lengths = self.lengths.iter().filter(|length| !length.agrees());
+        let lengths = lengths.map(|length| Difference {
+            what: length.what.clone(),
+            model: millis(length.model),
+            real: millis(length.real),
+        });
+        RunResult {
+            stalls: self.stalls,
+            outcome: self.differences.clone(),
+            timing: lengths.collect(),
+        }
+    }
+
+    /// The same in sentences.
+    pub fn complaints(&self) -> Vec<String> {
+        let RunResult { outcome, timing, .. } = self.result();
+        outcome.iter().chain(&timing).map(|difference| format!("{difference}.")).collect()
+    }
+}
+
+/// The model's run, as far as a real run follows it: of a scheduled job, the first period.
+pub fn model(params: Params) -> Trace {
+    let mut trace = Trace::of(params.setup());
+    let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
+    if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
+        trace.events.truncate(index);
+        trace.end = trace.events.last().map_or(trace.end, |event| event.at);
+        let end =
+            RunEnd { at: trace.end, guarantee: params.setup().guarantee(), ..RunEnd::default() };
+        trace.outcome = Outcome::of_events(&trace.events, end);
+    }
+    trace
+}
+
+/// Compares a real run with the model's.
+pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
+    let real = &observed.trace;
+    let mut differences = Vec::new();
+    let mut same = |what: &str, model: String, real: String| {
+        if model != real {
+            differences.push(Difference { what: what.into(), model, real });
+        }
+    };
+    let both = |what: fn(&Outcome) -> String| (what(&model.outcome), what(&real.outcome));
+    for (what, (model, real)) in [
+        ("the stored value", both(|outcome| stored_name(outcome.stored))),
+        ("the headline", both(|outcome| outcome.class().word().into())),
+        ("accepted writes", both(|outcome| outcome.accepted.to_string())),
+        ("refused writes", both(|outcome| outcome.rejected.to_string())),
+        ("late writes accepted", both(|outcome| outcome.late_accepted.to_string())),
+        ("late writes refused", both(|outcome| outcome.late_rejected.to_string())),
+        ("later values overwritten", both(|outcome| outcome.overwritten.to_string())),
+        ("lost updates", both(|outcome| outcome.lost_updates.to_string())),
+        ("duplicates", both(|outcome| outcome.duplicates.to_string())),
+        ("conflicts", both(|outcome| outcome.conflicts.to_string())),
+        ("two promises at once", both(|outcome| yes_or_no(!outcome.lease_overlap.is_zero()))),
+        ("two beliefs at once", both(|outcome| yes_or_no(!outcome.belief_overlap.is_zero()))),
+        ("a dead holder", both(|outcome| yes_or_no(!outcome.held_by_dead.is_zero()))),
+        ("who was left waiting", both(|outcome| names(&outcome.waiting))),
+        ("who was not done", both(|outcome| names(&outcome.unfinished))),
+    ] {
+        same(what, model, real);
+    }
+    same("the order of holders", names(&holders(model)), names(&holders(real)));
+    same("the order of beliefs", names(&believers(model)), names(&believers(real)));
+    same("how locks ended", endings(model), endings(real));
+    same("who gave up", given_up(model), given_up(real));
+    same("what went wrong", faults(model), faults(real));
+    let tokens: Vec<ClientId> = observed.tokens.iter().map(|&(client, _)| client).collect();
+    same("who had a token", names(&with_token(model)), names(&tokens));
+    let rising = observed.tokens.windows(2).all(|pair| pair[0].1 < pair[1].1);
+    same("rising tokens", yes_or_no(true), yes_or_no(rising));
+    if let Some(granted) = observed.granted {
+        let lease = crate::time::real(model.setup.granted_lease());
+        same("the granted lease", format!("{lease:?}"), format!("{granted:?}"));
+    }
+    Comparison { differences, lengths: lengths(model, real), stalls: observed.stalls }
+}
+
+fn yes_or_no(is: bool) -> String {
+    if is { "yes" } else { "no" }.into()
+}
+
+fn names(clients: &[ClientId]) -> String {
+    let letters: Vec<String> = clients.iter().map(ToString::to_string).collect();
+    if letters.is_empty() { "nobody".into() } else { letters.join(", ") }
+}
+
+fn millis(length: Option<Duration>) -> String {
+    length.map_or("none".into(), |length| format!("{} ms", length.as_millis()))
+}
+
+fn list(words: Vec<String>) -> String {
+    if words.is_empty() { "nothing".into() } else { words.join(", ") }
+}
+
+/// How each lock ended, in that order. A key that was deleted looks like one that has run out.
+fn endings(trace: &Trace) -> String {
+    let ended = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::Ended { client, why } => Some((client, why)),
+        _ => None,
+    });
+    let words = ended.map(|(client, why)| match why {
+        Ended::Released => format!("{client} gave it back"),
+        Ended::Forgotten => format!("{client}’s was forgotten"),
+        Ended::Expired
+        | Ended::Revoked
+        | Ended::Disconnected
+        | Ended::Shared
+        | Ended::Deleted { .. } => format!("{client} lost it"),
+    });
+    list(words.collect())
+}
+
+/// Who stopped without having written, and why.
+fn given_up(trace: &Trace) -> String {
+    let given_up = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::GaveUp { why } => Some(format!("{} ({why:?})", event.client()?)),
+        _ => None,
+    });
+    list(given_up.collect())
+}
+
+/// The faults that came to pass, in alphabetical order: some come at the same time.
+fn faults(trace: &Trace) -> String {
+    let mut faults: Vec<String> = trace
+        .events
+        .iter()
+        .filter_map(|event| {
+            let what = match event.kind {
+                EventKind::Paused { .. } => "paused",
+                EventKind::Crashed => "crashed",
+                EventKind::Hung => "hung",
+                EventKind::OutageBegan { .. } => "answered nobody",
+                EventKind::CutOff { .. } => "was cut off",
+                EventKind::Jumped { .. } => "jumped",
+                EventKind::ServerDown { .. } => "went down",
+                EventKind::Promoted { .. } => "was replaced",
+                EventKind::LeaderLost => "lost its leader",
+                _ => return None,
+            };
+            Some(format!("{} {what}", actor_name(event.actor, &trace.setup)))
+        })
+        .collect();
+    faults.sort();
+    list(faults)
+}
+
+/// The clients that got the lock with a token, and also hold it according to the service. A waiter
+/// of etcd whose key is gone may get a lock without either.
+fn with_token(trace: &Trace) -> Vec<ClientId> {
+    let holders = holders(trace);
+    let acquired = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::Acquired { token: Some(_), .. } => event.client(),
+        _ => None,
+    });
+    acquired.filter(|client| holders.contains(client)).collect()
+}
+
+/// Who held the lock according to the service, in that order.
+fn holders(trace: &Trace) -> Vec<ClientId> {
+    let granted = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::Granted { client, .. } => Some(client),
+        _ => None,
+    });
+    granted.collect()
+}
+
+/// The clients that thought that they had the lock, in that order.
+fn believers(trace: &Trace) -> Vec<ClientId> {
+    let acquired = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::Acquired { .. } => event.client(),
+        _ => None,
+    });
+    acquired.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use locksim_params::Query;
+
+    use super::*;
+
+    /// The model's run of a link, as if it had been observed on real servers.
+    fn seen(query: &str, tokens: &[u64]) -> Observed {
+        let trace = Trace::of(Query::parse(query).0.params.settled().setup());
+        let granted = Some(crate::time::real(trace.setup.granted_lease()));
+        Observed {
+            tokens: trace.setup.client_ids().zip(tokens.iter().copied()).collect(),
+            trace,
+            granted,
+            stalls: 0,
+        }
+    }
+
+    /// What differs between the model's run of one link and the run of another.
+    fn differing(model: &str, seen: &Observed) -> Vec<String> {
+        let model = Trace::of(Query::parse(model).0.params.settled().setup());
+        compare(&model, seen).differences.into_iter().map(|difference| difference.what).collect()
+    }
+
+    #[test]
+    fn a_run_agrees_with_itself() {
+        assert_eq!(differing("", &seen("", &[7, 9])), [""; 0]);
+        assert_eq!(differing("service=redis", &seen("service=redis", &[])), [""; 0]);
+    }
+
+    #[test]
+    fn tokens_have_to_be_there_and_to_rise() {
+        assert_eq!(differing("", &seen("", &[7])), ["who had a token"]);
+        assert_eq!(differing("", &seen("", &[9, 7])), ["rising tokens"]);
+    }
+
+    #[test]
+    fn a_fault_that_did_not_come_to_pass_is_a_difference() {
+        let differing = differing("pause=0.1", &seen("scenario=normal", &[7, 9]));
+        assert_eq!(differing, ["what went wrong"]);
+    }
+
+    #[test]
+    fn another_outcome_is_a_difference_in_all_that_it_is_made_of() {
+        let differing = differing("storage=fencing", &seen("", &[7, 9]));
+        for what in ["the stored value", "the headline", "accepted writes", "late writes refused"] {
+            assert!(differing.contains(&what.to_owned()), "{what} is missing in {differing:?}");
+        }
+    }
+}

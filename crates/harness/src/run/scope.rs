@@ -1,0 +1,39 @@
+//! Which runs the harness cannot carry out.
+
+use locksim_model::{self, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
+use locksim_params::{ClockSetting, Params, Renewal, TokenSource};
+
+/// A setting that no real run can have, if the link has one.
+pub fn left_out(params: Params) -> Option<&'static str> {
+    let skips = crate::compare::model(params)
+        .events
+        .iter()
+        .any(|it| matches!(it.kind, EventKind::Skipped { .. }));
+    if skips {
+        Some("a job that is skipped")
+    } else if params.workload == WorkloadKind::Leader {
+        Some("workload=leader")
+    } else if params.storage == Policy::Idempotent {
+        Some("storage=idempotent")
+    } else if params.lease.finite().is_none() {
+        Some("lease=none")
+    } else if params.interval.or(params.deadline).is_some() {
+        Some("an interval or a deadline")
+    } else if !params.hold.is_zero() || params.unlock == Unlock::Early {
+        Some("a minimum hold or an early unlock")
+    } else if params.token != TokenSource::None {
+        Some("token=incr")
+    } else if params.extend != RenewMode::Safe {
+        Some("a careless extend")
+    } else if params.renewal() == Renewal::Work && params.work >= params.lease / 3 {
+        Some("renewals that stop at the write")
+    } else if params.retry_job {
+        Some("again=on")
+    } else if params.clock != ClockSetting::Step {
+        Some("clock=slew")
+    } else if params.jitter != sim::Duration::ZERO {
+        Some("jitter")
+    } else {
+        None
+    }
+}

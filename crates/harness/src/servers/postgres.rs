@@ -1,0 +1,136 @@
+//! Real servers of PostgreSQL, and PgBouncer.
+
+use std::fs;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+use anyhow::{Context as _, Result};
+use locksim_model::ClientId;
+use rustix::process::{Signal, kill_process};
+
+use super::{Package, Program, complete, until_it_listens, until_it_works};
+use crate::sandbox::Sandbox;
+
+const TABLE: &str = "CREATE TABLE writes (client text)";
+
+/// A primary, perhaps with a standby or behind PgBouncer.
+pub struct Postgres {
+    primary: Server,
+    standby: Option<Server>,
+    pool: Option<Server>,
+}
+
+struct Server {
+    address: SocketAddr,
+    folder: PathBuf,
+    program: Program,
+}
+
+impl Postgres {
+    /// Starts a primary with the table that our own script writes to.
+    pub async fn start(sandbox: &Sandbox) -> Result<Postgres> {
+        let folder = sandbox.folder("postgres")?;
+        let options = ["data", "--auth=trust", "--no-sync", "--no-locale", "--username=postgres"];
+        complete(sandbox.unprivileged(tool("initdb")?, &folder)?.args(options)).await?;
+        let primary = Server::start(sandbox, folder).await?;
+        execute(sandbox, primary.address, TABLE).await?;
+        Ok(Postgres { primary, standby: None, pool: None })
+    }
+
+    /// Adds a standby with streaming replication.
+    pub async fn add_standby(&mut self, sandbox: &Sandbox) -> Result<()> {
+        let folder = sandbox.folder("standby")?;
+        let mut copy = sandbox.unprivileged(tool("pg_basebackup")?, &folder)?;
+        copy.args(["--pgdata=data", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]);
+        complete(copy.args(["--dbname", &url(self.primary.address)])).await?;
+        self.standby = Some(Server::start(sandbox, folder).await?);
+        Ok(())
+    }
+
+    /// Puts PgBouncer in transaction mode in front of the primary.
+    pub async fn add_pool(&mut self, sandbox: &Sandbox) -> Result<()> {
+        let (address, ip, folder) = (sandbox.address(), sandbox.ip(), sandbox.folder("pgbouncer")?);
+        let settings = format!(
+            "[databases]\npostgres = host={ip} port={} user=postgres\n[pgbouncer]\n\
+             listen_addr = {ip}\nlisten_port = {}\nunix_socket_dir =\nauth_type = any\n\
+             pool_mode = transaction\n",
+            self.primary.address.port(),
+            address.port(),
+        );
+        fs::write(folder.join("pool.ini"), settings)?;
+        let mut command = sandbox.unprivileged("/usr/sbin/pgbouncer", &folder)?;
+        command.arg("pool.ini");
+        let mut program =
+            Program::start(command, Package::Debian("pgbouncer"), &folder.join("log"))?;
+        until_it_listens(&mut program, address).await?;
+        self.pool = Some(Server { address, folder, program });
+        Ok(())
+    }
+
+    /// Where clients connect to.
+    pub fn address(&self) -> SocketAddr {
+        self.pool.as_ref().unwrap_or(&self.primary).address
+    }
+
+    /// Ends a client's session, as an administrator would.
+    pub async fn terminate(&self, sandbox: &Sandbox, client: ClientId) -> Result<()> {
+        let statement = format!(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{client}'"
+        );
+        execute(sandbox, self.primary.address, &statement).await
+    }
+
+    /// Ends the primary, and promotes the standby.
+    pub async fn fail_over(&mut self, sandbox: &Sandbox) -> Result<()> {
+        let standby = self.standby.take().context("there is no standby")?;
+        std::mem::replace(&mut self.primary, standby).stop().await?;
+        execute(sandbox, self.primary.address, "SELECT pg_promote()").await
+    }
+
+    /// Ends all servers. Dropping them would leave their shared memory behind.
+    pub async fn stop(self) -> Result<()> {
+        for server in self.standby.into_iter().chain([self.primary]) {
+            server.stop().await?;
+        }
+        Ok(())
+    }
+}
+
+impl Server {
+    async fn start(sandbox: &Sandbox, folder: PathBuf) -> Result<Server> {
+        let address = sandbox.address();
+        let mut command = sandbox.unprivileged(tool("postgres")?, &folder)?;
+        command.args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"]).args([
+            "-h",
+            &address.ip().to_string(),
+            "-p",
+            &address.port().to_string(),
+        ]);
+        let mut program =
+            Program::start(command, Package::Debian("postgresql"), &folder.join("log"))?;
+        until_it_works([&mut program], || execute(sandbox, address, "SELECT")).await?;
+        Ok(Server { address, folder, program })
+    }
+
+    /// An immediate shutdown, without a checkpoint.
+    async fn stop(mut self) -> Result<()> {
+        kill_process(self.program.pid(), Signal::QUIT)?;
+        self.program.gone().await?;
+        Ok(fs::remove_dir_all(self.folder)?)
+    }
+}
+
+fn url(address: SocketAddr) -> String {
+    format!("postgresql://postgres@{address}")
+}
+
+async fn execute(sandbox: &Sandbox, address: SocketAddr, statement: &str) -> Result<()> {
+    complete(sandbox.command(tool("psql")?).args(["-X", "-c", statement, &url(address)])).await
+}
+
+/// Debian keeps the programs of each release in a folder that is not on the `PATH`.
+fn tool(name: &str) -> Result<PathBuf> {
+    let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let found = releases.map(|it| it.path().join("bin").join(name)).filter(|it| it.exists()).max();
+    found.context("PostgreSQL is not installed (on Debian: `apt-get install postgresql`)")
+}

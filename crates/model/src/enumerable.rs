@@ -1,0 +1,17 @@
+//! A macro for fieldless enums that list their own variants.
+
+/// Defines a fieldless enum with a constant `ALL`, which therefore cannot miss a variant.
+macro_rules! enumerable {
+    ($(#[$meta:meta])* pub enum $name:ident { $($(#[$doc:meta])* $variant:ident,)+ }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+        pub enum $name { $($(#[$doc])* $variant,)+ }
+
+        impl $name {
+            /// Every variant, in declaration order.
+            pub const ALL: &'static [$name] = &[$($name::$variant),+];
+        }
+    };
+}
+
+pub(crate) use enumerable;

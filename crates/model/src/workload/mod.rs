@@ -1,0 +1,262 @@
+//! What clients do with the lock. Each workload has a file with its state in a client, and its rule
+//! for the end of a run. A workload knows neither the protocol nor the storage's check.
+
+mod cron;
+mod leader;
+mod situation;
+mod update;
+
+pub use cron::Schedule;
+pub use situation::{Occupation, Situation};
+
+use super::node::Period;
+use super::outcome::Ending;
+use super::time::Duration;
+use crate::enumerable::enumerable;
+
+enumerable! {
+    /// What clients do with the lock.
+    #[derive(Default)]
+    pub enum WorkloadKind {
+        /// Each waits for the lock, reads, works, writes once, and releases.
+        #[default]
+        Update,
+        /// In every period, each tries the lock once. With it, it works and sends an e-mail.
+        Cron,
+        /// Each waits for the lock, keeps it, and does one update after another.
+        Leader,
+    }
+}
+
+enumerable! {
+    /// When a client releases the lock.
+    pub enum Unlock {
+        /// When its write is confirmed.
+        Confirmed,
+        /// When it has sent its write, as inside a transaction that commits later.
+        Early,
+    }
+}
+
+impl WorkloadKind {
+    /// Whether the work comes in periods. In each, a client tries the lock once and reads nothing.
+    pub fn is_scheduled(self) -> bool {
+        match self {
+            WorkloadKind::Cron => true,
+            WorkloadKind::Update | WorkloadKind::Leader => false,
+        }
+    }
+
+    /// Whether a holder keeps the lock after a write, until it is stopped.
+    pub fn keeps_lock(self) -> bool {
+        match self {
+            WorkloadKind::Leader => true,
+            WorkloadKind::Update | WorkloadKind::Cron => false,
+        }
+    }
+
+    /// Whether clients do their work again and again, so that a run lasts until its last fault.
+    pub fn repeats(self) -> bool {
+        self.is_scheduled() || self.keeps_lock()
+    }
+}
+
+/// What clients do with the lock, with the options of that workload.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Workload {
+    /// See [`WorkloadKind::Update`].
+    Update {
+        /// When a client releases the lock.
+        release: Release,
+        /// Whether a client begins again, up to twice, if it ends without a confirmed write.
+        retries: bool,
+    },
+    /// See [`WorkloadKind::Cron`].
+    Cron {
+        /// The length of a period.
+        every: Duration,
+        /// When a client releases the lock.
+        release: Release,
+    },
+    /// See [`WorkloadKind::Leader`].
+    Leader {
+        /// Whether a leader that has given up competes again.
+        retries: bool,
+    },
+}
+
+/// When a client releases the lock after its work.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct Release {
+    /// Whether it waits for the answer to its write.
+    pub unlock: Unlock,
+    /// How long it keeps the lock at the least, if it gets to its write.
+    pub hold: Duration,
+}
+
+impl Workload {
+    /// Which workload it is, without its options.
+    pub fn kind(self) -> WorkloadKind {
+        match self {
+            Workload::Update { .. } => WorkloadKind::Update,
+            Workload::Cron { .. } => WorkloadKind::Cron,
+            Workload::Leader { .. } => WorkloadKind::Leader,
+        }
+    }
+
+    /// The length of a period, if the work is scheduled.
+    pub fn period(self) -> Option<Duration> {
+        match self {
+            Workload::Cron { every, .. } => Some(every),
+            Workload::Update { .. } | Workload::Leader { .. } => None,
+        }
+    }
+
+    /// When a client releases the lock. `None`: it keeps it.
+    pub fn release(self) -> Option<Release> {
+        match self {
+            Workload::Update { release, .. } | Workload::Cron { release, .. } => Some(release),
+            Workload::Leader { .. } => None,
+        }
+    }
+
+    /// The minimum hold; zero if there is none.
+    pub fn hold(self) -> Duration {
+        self.release().map_or(Duration::ZERO, |release| release.hold)
+    }
+
+    /// Whether a client releases the lock before its write is confirmed.
+    pub fn releases_early(self) -> bool {
+        self.release().is_some_and(|release| release.unlock == Unlock::Early)
+    }
+
+    /// Whether each client gets the lock once at the most, and has no write left when it is done.
+    pub(super) fn is_single_turn(self) -> bool {
+        matches!(self, Workload::Update { retries: false, .. }) && !self.releases_early()
+    }
+}
+
+/// The state of the workload in one client.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Task {
+    Update(update::Updater),
+    /// The period of its latest attempt.
+    Cron(Option<Period>),
+    Leader(leader::Candidate),
+}
+
+/// What a client does when it has nothing left at the lock service.
+pub enum AfterRelease {
+    AwaitPeriod,
+    StartOver,
+    Finish,
+}
+
+impl Task {
+    pub fn new(workload: Workload) -> Task {
+        match workload {
+            Workload::Update { retries, .. } => Task::Update(update::Updater::new(retries)),
+            Workload::Cron { .. } => Task::Cron(None),
+            Workload::Leader { retries } => Task::Leader(leader::Candidate::new(retries)),
+        }
+    }
+
+    /// The period of the client's latest attempt at a scheduled job.
+    pub fn period(self) -> Option<Period> {
+        match self {
+            Task::Cron(period) => period,
+            Task::Update(_) | Task::Leader(_) => None,
+        }
+    }
+
+    /// The storage has taken a write or refused it. `None`: the client cannot tell.
+    pub fn note_answer(&mut self, accepted: Option<bool>) {
+        match self {
+            Task::Update(updater) => updater.has_failed |= accepted != Some(true),
+            Task::Cron(_) => {}
+            Task::Leader(candidate) => candidate.count_write(accepted == Some(true)),
+        }
+    }
+
+    /// The client gives up its present attempt.
+    pub fn note_failure(&mut self) {
+        match self {
+            Task::Update(updater) => updater.has_failed = true,
+            Task::Cron(_) => {}
+            Task::Leader(candidate) => candidate.has_failed = true,
+        }
+    }
+
+    /// A fault has begun or ended, so a leader has to show again that it is at work.
+    pub fn note_fault(&mut self) {
+        if let Task::Leader(candidate) = self {
+            candidate.count_write(false);
+        }
+    }
+
+    /// Whether a waiter that has lost its session queues again.
+    pub fn queues_again(self) -> bool {
+        match self {
+            Task::Update(updater) => updater.can_restart(),
+            Task::Cron(_) => false,
+            Task::Leader(_) => true,
+        }
+    }
+
+    /// Decides what follows an attempt, in which the client has had the lock or not.
+    pub fn end_attempt(&mut self, had_lock: bool) -> AfterRelease {
+        let starts_over = match self {
+            Task::Update(updater) => updater.end_attempt(),
+            Task::Cron(_) => return AfterRelease::AwaitPeriod,
+            Task::Leader(candidate) => candidate.end_attempt(had_lock),
+        };
+        if starts_over { AfterRelease::StartOver } else { AfterRelease::Finish }
+    }
+
+    /// Whether it leads, and has written often enough since the last fault. Since then, its lock
+    /// has to be renewed, or to be fresh.
+    pub fn has_proved_itself(self, is_renewed: bool, is_fresh: bool) -> bool {
+        matches!(self, Task::Leader(candidate) if candidate.has_proved_itself(is_renewed, is_fresh))
+    }
+}
+
+/// The state of the workload in a whole run.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum Progress {
+    Update,
+    Cron(Schedule),
+    Leader,
+}
+
+impl Progress {
+    pub fn new(workload: Workload) -> Progress {
+        match workload {
+            Workload::Update { .. } => Progress::Update,
+            Workload::Cron { .. } => Progress::Cron(Schedule::default()),
+            Workload::Leader { .. } => Progress::Leader,
+        }
+    }
+
+    /// The periods of a scheduled job.
+    pub fn schedule(&self) -> Option<&Schedule> {
+        if let Progress::Cron(schedule) = self { Some(schedule) } else { None }
+    }
+
+    /// Whether the run has shown all that it can.
+    pub fn is_over(&self, run: &impl Situation) -> bool {
+        match self {
+            Progress::Update => update::is_over(run),
+            Progress::Cron(schedule) => schedule.is_over(),
+            Progress::Leader => leader::is_over(run),
+        }
+    }
+
+    /// Why the run ends, if it ends now.
+    pub fn ending(&self, run: &impl Situation) -> Ending {
+        match self {
+            Progress::Update => update::ending(run),
+            Progress::Cron(schedule) => schedule.ending(run),
+            Progress::Leader => leader::ending(run),
+        }
+    }
+}

@@ -1,0 +1,163 @@
+//! The keywords that stand for enum variants in URLs and in machine-readable output.
+
+use locksim_model::{
+    Anchor, Direction, FaultKind, OutageForm, OutcomeClass, Policy, Property, ReleaseMode,
+    RenewMode, ServiceKind, Unlock, WorkloadKind,
+};
+
+/// A fieldless enum with a keyword for each variant. Published URLs rely on these keywords.
+pub trait Keyword: Copy + 'static {
+    /// The keywords of all variants, in declaration order.
+    const WORDS: &'static [&'static str];
+
+    /// Returns the keyword of this variant.
+    fn word(self) -> &'static str;
+
+    /// Returns the variant that `word` stands for, if any. The match is case-sensitive.
+    fn from_word(word: &str) -> Option<Self>;
+}
+
+/// Implements [`Keyword`] for an existing enum. The compiler rejects a list that misses a variant.
+#[macro_export]
+macro_rules! impl_keyword {
+    ($name:ident { $($variant:ident = $word:literal,)+ }) => {
+        impl $crate::Keyword for $name {
+            const WORDS: &'static [&'static str] = &[$($word),+];
+
+            fn word(self) -> &'static str {
+                match self { $($name::$variant => $word,)+ }
+            }
+
+            fn from_word(word: &str) -> Option<$name> {
+                match word { $($word => Some($name::$variant),)+ _ => None }
+            }
+        }
+    };
+}
+
+/// Defines a fieldless enum that implements [`Keyword`] and lists its variants in a constant `ALL`.
+#[macro_export]
+macro_rules! keyword_enum {
+    ($(#[$meta:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)+ }) => {
+        $(#[$meta])*
+        #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+        pub enum $name { $($(#[$doc])* $variant,)+ }
+
+        impl $name {
+            /// Every variant, in declaration order.
+            pub const ALL: &'static [$name] = &[$($name::$variant),+];
+        }
+
+        $crate::impl_keyword!($name { $($variant = $word,)+ });
+    };
+}
+
+impl_keyword!(Anchor {
+    Acquired = "acquired",
+    Work = "work",
+    Checked = "checked",
+    Write = "write",
+});
+
+impl_keyword!(FaultKind {
+    Pause = "pause",
+    Crash = "crash",
+    Delay = "delay",
+    Partition = "cut",
+    Jump = "jump",
+    Restart = "restart",
+    Failover = "failover",
+    Lose = "lose",
+    Back = "back",
+    Split = "split",
+    Outage = "outage",
+    Hang = "hang",
+    Stop = "stop",
+    Revoke = "revoke",
+    Refuse = "refuse",
+    Forget = "forget",
+    Leak = "leak",
+});
+
+impl_keyword!(OutageForm {
+    Hang = "hang",
+    Refuse = "refuse",
+    Forget = "forget",
+});
+
+impl_keyword!(Property {
+    LostUpdate = "lost-update",
+    Overwritten = "overwritten",
+    Duplicate = "duplicate",
+    WorkOverlap = "concurrent",
+    Stuck = "stuck",
+    MissedJob = "missed",
+    Stepdown = "stepdown",
+    LeaseOverlap = "double",
+    LateWrite = "late",
+    BeliefOverlap = "overlap",
+    HeldByDead = "dead",
+    LateRefusal = "late-refusal",
+    Conflict = "conflict",
+    Fenced = "fenced",
+});
+
+impl_keyword!(ReleaseMode {
+    Safe = "safe",
+    Naive = "naive",
+});
+
+impl_keyword!(RenewMode {
+    Safe = "safe",
+    Naive = "naive",
+    Blind = "blind",
+});
+
+impl_keyword!(ServiceKind {
+    Etcd = "etcd",
+    ZooKeeper = "zookeeper",
+    Redis = "redis",
+    Redlock = "redlock",
+    Chubby = "chubby",
+    Kubernetes = "kubernetes",
+    Postgres = "postgres",
+    ShedLock = "shedlock",
+    Consul = "consul",
+});
+
+impl_keyword!(Policy {
+    Any = "any",
+    Fencing = "fencing",
+    Conditional = "conditional",
+    Value = "value",
+    Idempotent = "idempotent",
+    Transaction = "transaction",
+});
+
+impl_keyword!(WorkloadKind {
+    Update = "update",
+    Cron = "cron",
+    Leader = "leader",
+});
+
+impl_keyword!(Unlock {
+    Confirmed = "confirmed",
+    Early = "early",
+});
+
+impl_keyword!(OutcomeClass {
+    Corrupted = "corrupted",
+    Duplicated = "duplicated",
+    Concurrent = "concurrent",
+    Stuck = "stuck",
+    Interrupted = "interrupted",
+    AtRisk = "at-risk",
+    Incomplete = "incomplete",
+    Protected = "protected",
+    Safe = "safe",
+});
+
+impl_keyword!(Direction {
+    Ahead = "ahead",
+    Back = "back",
+});

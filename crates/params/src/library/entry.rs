@@ -1,0 +1,275 @@
+//! What an entry says about a library.
+
+use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+
+use super::LibraryId;
+use crate::keyword_enum;
+
+/// A library that takes locks.
+#[derive(Debug)]
+pub struct Library {
+    /// What a link calls it.
+    pub id: LibraryId,
+    /// Its name on the page.
+    pub name: &'static str,
+    /// The version that the entry describes, and that its program pins.
+    pub version: &'static str,
+    /// The address of its source code.
+    pub source: &'static str,
+    /// What a reader should know about it, and what the model leaves out.
+    pub behaviour: &'static str,
+    /// The service that it talks to.
+    pub service: ServiceKind,
+    /// Its defaults, as keys of a link. Links rely on these.
+    pub defaults: &'static str,
+    /// How it waits, renews and connects.
+    pub client: ClientRules,
+    /// Which bad news stops the work of its program, if that renews its lease.
+    pub vigilance: Vigilance,
+    /// Its settings, under its own names.
+    pub fields: &'static [Field],
+    /// What it demands of its settings.
+    pub rules: &'static [Rule],
+    /// Whether it changes settings that break a rule, and does not refuse them.
+    pub adjusts: bool,
+    /// What it logs or throws when something goes wrong.
+    pub messages: &'static [Message],
+    /// What helps, in the order of its documentation. The check tries renewal and a longer lease in
+    /// this order, and its advice for the first problem is run for real.
+    pub remedies: &'static [Remedy],
+    /// What the check adds to its answer.
+    pub notes: &'static [Note],
+}
+
+impl PartialEq for Library {
+    fn eq(&self, other: &Library) -> bool {
+        self.id == other.id
+    }
+}
+
+impl Eq for Library {}
+
+/// One setting of a library.
+#[derive(Debug)]
+pub struct Field {
+    /// What the library calls it.
+    pub name: &'static str,
+    /// The key of a link that it sets. In the program, `__LEASE__` stands for the field of `lease`.
+    pub key: &'static str,
+    /// How the library writes it.
+    pub unit: Unit,
+    /// In which runs the library uses it.
+    pub when: When,
+    /// Text by which its lines in the program are found, if they have no placeholder.
+    pub marks: &'static [&'static str],
+}
+
+impl Field {
+    /// A setting that the library uses whenever its key matters.
+    pub(super) const fn new(name: &'static str, key: &'static str, unit: Unit) -> Field {
+        Field { name, key, unit, when: When::Always, marks: &[] }
+    }
+
+    pub(super) const fn only(self, when: When) -> Field {
+        Field { when, ..self }
+    }
+
+    pub(super) const fn marked(self, marks: &'static [&'static str]) -> Field {
+        Field { marks, ..self }
+    }
+}
+
+/// In which runs a setting or a rule counts.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum When {
+    /// In all of them.
+    Always,
+    /// If holders renew their lease.
+    Renewing,
+    /// If they do not.
+    NotRenewing,
+    /// If the holder is a leader.
+    Leading,
+    /// If it is not.
+    NotLeading,
+}
+
+/// How a library writes a value.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Unit {
+    /// A number of seconds.
+    Seconds,
+    /// A whole number of seconds.
+    WholeSeconds,
+    /// A number of seconds, which is a `time.Duration` of Go in code.
+    GoSeconds,
+    /// A whole number of milliseconds.
+    Millis,
+    /// A whole number of minutes.
+    Minutes,
+    /// A duration of ISO 8601, such as `PT2H`.
+    Iso,
+    /// A number of tries.
+    Tries,
+    /// A number of tries, without the first one.
+    Retries,
+    /// One of some values: each as a link writes it, and as the library does. The first one also
+    /// stands for all values that are not listed.
+    Choice(&'static [(&'static str, &'static str)]),
+}
+
+/// The lengths of a run that a rule can refer to.
+#[derive(Clone, Copy, Debug)]
+pub struct Lengths {
+    /// The lease that clients ask for.
+    pub lease: Duration,
+    /// The time between two renewals.
+    pub interval: Duration,
+    /// How long a holder tries to renew; zero if it has no deadline.
+    pub deadline: Duration,
+}
+
+/// A bound that a library puts on one of its settings.
+#[derive(Debug)]
+pub struct Rule {
+    /// The key of the setting.
+    pub key: &'static str,
+    /// On which side of the bound it has to be.
+    pub relation: Relation,
+    /// Works the bound out.
+    pub bound: fn(Lengths) -> Duration,
+    /// The bound in the library's words. Empty if it is a fixed length.
+    pub bound_name: &'static str,
+    /// In which runs it counts.
+    pub when: When,
+}
+
+/// How a setting has to compare with its bound.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Relation {
+    /// It has to be shorter.
+    Below,
+    /// It must not be longer.
+    AtMost,
+    /// It must not be shorter.
+    AtLeast,
+    /// It has to be longer.
+    Above,
+}
+
+/// Something that a library logs or throws. A recorded run has to show it.
+#[derive(Debug)]
+pub struct Message {
+    /// Its words, without the parts that vary.
+    pub text: &'static str,
+    /// Its entry on the page of symptoms.
+    pub symptom: SymptomId,
+}
+
+keyword_enum! {
+    /// Something that people see when their lock fails. Its word is its anchor on the page of symptoms.
+    SymptomId {
+        /// A leader on Kubernetes gives up.
+        LeaderElectionLost = "leader-election-lost",
+        /// Patroni demotes a primary.
+        PrimaryDemoted = "primary-demoted",
+        /// A waiter runs out of tries.
+        WaiterGivesUp = "waiter-gives-up",
+        /// Two instances do the same job.
+        JobRanTwice = "job-ran-twice",
+        /// The release finds the lock gone.
+        LockNotOwned = "lock-not-owned",
+        /// Clients share a pooled connection.
+        PgBouncer = "pgbouncer",
+        /// A dead client keeps a job from running.
+        JobStopped = "job-stopped",
+        /// A client that hangs keeps the lock.
+        Stuck = "stuck",
+        /// A renewal does not get through.
+        RenewalFailed = "renewal-failed",
+        /// A session ends during a freeze.
+        SessionExpired = "session-expired",
+        /// The service loses a lock.
+        TwoHolders = "two-holders",
+        /// A client frees the lock of another.
+        ForeignRelease = "foreign-release",
+    }
+}
+
+/// What a reader of the check has to know about a library, beyond the numbers of the model.
+#[derive(Debug)]
+pub struct Note {
+    /// Where the answer has it.
+    pub topic: Topic,
+    /// One or two sentences.
+    pub text: &'static str,
+}
+
+/// A place in the answer of the check.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Topic {
+    /// Beside the change of this key.
+    Change(&'static str),
+    /// Beside the limit for outages.
+    Outage,
+    /// A step of its own, if an outage costs the lock. Its first sentence says what to do.
+    OutageRemedy,
+    /// At the field of the wait, in a few words.
+    WaitField,
+    /// Beside the wait after a crash.
+    Wait,
+    /// Beside the limit for late timers.
+    Skew,
+    /// How to free a lock that a dead client has left.
+    Unlock,
+    /// What no setting of the model rules out.
+    Risk,
+}
+
+/// A change that solves a problem. The harness runs both.
+#[derive(Debug)]
+pub struct Remedy {
+    /// What to do, in the library's words.
+    pub name: &'static str,
+    /// Keys of a link with short lengths, in which something goes wrong.
+    pub problem: &'static str,
+    /// The keys that mend it.
+    pub change: &'static str,
+}
+
+/// A small real program. The page prints parts of it, and the harness runs it.
+#[derive(Debug)]
+pub struct Program {
+    /// How it is built and run.
+    pub language: Language,
+    /// The name of the file that has the printed parts and the placeholders.
+    pub file: &'static str,
+    /// That file. A printed part is between the comments `region: NAME …` and `endregion`.
+    pub text: &'static str,
+    /// The combinations of settings with which it is run. The page prints code only for these.
+    pub usages: &'static [Usage],
+}
+
+/// The language of a program.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Language {
+    /// `main.go`, with `go.mod`.
+    Go,
+    /// `Main.java`, with `pom.xml`.
+    Java,
+    /// `main.mjs`, with `package.json`.
+    JavaScript,
+    /// `main.py`, with `requirements.txt`.
+    Python,
+}
+
+/// One way to use a library.
+#[derive(Debug)]
+pub struct Usage {
+    /// The name of its regions in the program. The harness selects it by that name too.
+    pub name: &'static str,
+    /// What the page of real runs calls it.
+    pub title: &'static str,
+    /// Its settings as keys of a link, with the short lengths that the harness tries.
+    pub link: &'static str,
+}

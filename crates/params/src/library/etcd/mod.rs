@@ -1,0 +1,59 @@
+//! The mutex and the election of etcd's Go client.
+//!
+//! A renewal is due a third of the TTL after the last answer, and is sent at the next tick of 500 ms
+//! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not look for its own key after
+//! its wait (`concurrency/election.go`), so the program does that.
+
+use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+};
+
+const BEHAVIOUR: &str = "A session renews its lease after each third, up to 0.5 s late. \
+    Session.Done() can come a second after the next client has the lock. Mutex.Lock checks its own \
+    key after a wait. Election.Campaign does not. By default, gRPC waits ever longer before it connects again. \
+    The model, like our code, limits that wait.";
+
+pub static LIBRARY: Library = Library {
+    id: LibraryId::Etcd,
+    name: "etcd’s Go client",
+    version: "3.7.4",
+    source: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
+    behaviour: BEHAVIOUR,
+    service: ServiceKind::Etcd,
+    defaults: "lease=60",
+    client: ClientRules { lateness: Duration::from_millis(500), ..ClientRules::TEXTBOOK },
+    vigilance: Vigilance::Library,
+    fields: &[
+        Field::new("WithTTL", "lease", Unit::WholeSeconds),
+        Field::new(
+            "Campaign",
+            "recheck",
+            Unit::Choice(&[("on", "followed by Proclaim"), ("off", "alone")]),
+        )
+        .only(When::Leading),
+    ],
+    rules: &[],
+    adjusts: false,
+    messages: &[Message {
+        text: "etcdserver: requested lease not found",
+        symptom: SymptomId::SessionExpired,
+    }],
+    remedies: &[Remedy {
+        name: "Raise the TTL",
+        problem: "lease=5&work=3&scenario=custom&faults=pause:A:1:7",
+        change: "lease=15",
+    }],
+    notes: &[],
+};
+
+pub static PROGRAM: Option<Program> = Some(Program {
+    language: Language::Go,
+    file: "main.go",
+    text: include_str!("main.go"),
+    usages: &[
+        Usage { name: "mutex", title: "A mutex", link: "lease=5" },
+        Usage { name: "election", title: "An election", link: "workload=leader&lease=5" },
+    ],
+});

@@ -1,0 +1,221 @@
+//! Turns the parameters of a link into a [`Setup`]. This is the only place that expands a scenario.
+
+use locksim_model::{
+    Anchor, Check, ClientId, ClientSetup, Clients, Duration, Extent, Failover, Fault, FaultKind,
+    FaultList, Policy, Protocol, Release, Renewing, Route, ServerId, Setup, Start, Target, Time,
+    Vigilance, Workload, WorkloadKind,
+};
+
+use super::choices::{
+    ClockSetting, JobOfA, Renewal, Restart, Scenario, SequencerCheck, ServiceOption, Shutdown,
+};
+use super::params::Params;
+use super::ranges;
+
+/// How far into A's work its fault starts, if the work is long enough.
+const INTO_WORK: Duration = Duration::from_millis(250);
+
+/// How long a server of Redlock takes to come back, if nothing holds it up.
+const QUICK_RESTART: Duration = Duration::from_millis(100);
+
+/// How long a leader has led when its fault starts.
+const INTO_TERM: Duration = Duration::from_secs(2);
+
+/// The shortest work of a leader. Without it, a leader could write endlessly in no time.
+const LEAST_UPDATE: Duration = Duration::from_millis(100);
+
+impl Params {
+    /// Whether a client that is shut down releases its lock.
+    fn releases_at_shutdown(&self) -> bool {
+        match self.shutdown {
+            Shutdown::Auto => self.profile().library_releases,
+            Shutdown::Release => true,
+            Shutdown::Keep => false,
+        }
+    }
+
+    /// When a client first asks for the lock.
+    fn start_of(&self, client: ClientId) -> Time {
+        match self.scenario == Scenario::Late && client == ClientId::B {
+            true => {
+                (self.starts.of(ClientId::A) + self.pause).min(Time::ZERO + *ranges::START.end())
+            }
+            false => self.starts.of(client),
+        }
+    }
+
+    /// How long a server has to stay away for all keys that it has forgotten to be over.
+    pub fn after_a_lease(&self) -> Duration {
+        (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
+    }
+
+    /// How long a server without its memory stays away at the least.
+    fn least_absence(&self) -> Duration {
+        match self.restart {
+            Restart::Prompt => Duration::ZERO,
+            Restart::Delayed => self.after_a_lease(),
+        }
+    }
+
+    /// A fault that lasts for at least that long, if it makes servers forget their keys.
+    fn kept_away(&self, fault: Fault) -> Fault {
+        let forgets = matches!(fault.kind, FaultKind::Restart | FaultKind::Forget);
+        match forgets && self.has_option(ServiceOption::Restart) {
+            true => fault.with_amount(fault.length().max(self.least_absence())),
+            false => fault,
+        }
+    }
+
+    /// The run that these parameters stand for. It [settles](Params::settled) them first.
+    pub fn setup(&self) -> Setup {
+        let params = self.settled();
+        let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =
+            params;
+        let release = Release { unlock: params.unlock, hold: params.hold };
+        Setup {
+            service: params.lock_service(),
+            workload: match params.workload {
+                WorkloadKind::Update => Workload::Update { release, retries },
+                WorkloadKind::Cron => Workload::Cron { every, release },
+                WorkloadKind::Leader => Workload::Leader { retries },
+            },
+            check: params.storage_check(),
+            clients: Clients::new(params.clients, |id| params.client(id)),
+            library: params.client_rules(),
+            interval,
+            deadline,
+            releases_at_shutdown: params.releases_at_shutdown(),
+            latency,
+            jitter,
+            slew: (params.clock == ClockSetting::Slew).then_some(params.slew),
+            faults: params.scenario_faults(),
+            seed,
+        }
+    }
+
+    fn storage_check(&self) -> Check {
+        let asks_service =
+            self.has_option(ServiceOption::Sequencer) && self.sequencer == SequencerCheck::Checked;
+        match self.storage {
+            Policy::Any => Check::Nothing,
+            Policy::Fencing => Check::Fencing { on_reads: self.fence_reads, asks_service },
+            Policy::Conditional => Check::Version,
+            Policy::Value => Check::LockValue,
+            Policy::Idempotent => Check::IdempotencyKey,
+            Policy::Transaction => Check::Transaction,
+        }
+    }
+
+    fn client(&self, id: ClientId) -> ClientSetup {
+        let job = if id == ClientId::A { self.job_of_a() } else { JobOfA::Same };
+        let work = match job {
+            JobOfA::Same | JobOfA::Checks => self.work,
+            JobOfA::Works | JobOfA::Renews => self.pause,
+        };
+        let leads = self.workload.keeps_lock();
+        // A program hears bad news only from its renewals.
+        let program = self.library().filter(|_| self.has_renewals()).map(|it| it.vigilance);
+        ClientSetup {
+            start: self.start_of(id),
+            work: if leads { work.max(LEAST_UPDATE) } else { work },
+            renewing: match self.renewal() {
+                Renewal::Off if job == JobOfA::Renews && self.profile().expires() => {
+                    Renewing::Always
+                }
+                Renewal::Off => Renewing::Never,
+                Renewal::Work => Renewing::UntilWrite,
+                Renewal::On | Renewal::Auto => Renewing::Always,
+            },
+            checks_lease: self.check || job == JobOfA::Checks,
+            vigilance: if self.abort_on_lease_loss {
+                Vigilance::Clock
+            } else if leads || self.deadline.is_some() {
+                Vigilance::Library
+            } else {
+                Vigilance::None
+            }
+            .max(program.unwrap_or(Vigilance::None)),
+        }
+    }
+
+    /// The same run as a custom one, whose faults can be changed one by one.
+    pub fn as_custom(&self) -> Params {
+        let mut params = self.settled();
+        params.job = params.job_of_a();
+        params.starts =
+            params.starts.with(ClientId::B, params.start_of(ClientId::B).since(Time::ZERO));
+        if params.renewal() == Renewal::Work {
+            params.renew = Renewal::Work;
+        }
+        if let Protocol::Keys(rules) = params.profile().protocol {
+            params.lag = rules.lag.unwrap_or(params.lag);
+        }
+        params.faults = self.setup().faults;
+        (params.scenario, params.down) = (Scenario::Custom, Params::default().down);
+        params
+    }
+
+    fn scenario_faults(&self) -> FaultList {
+        use FaultKind::{
+            Delay, Failover as FailsOver, Hang, Jump, Partition, Restart, Revoke, Stop,
+        };
+        let (params, a) = (self, ClientId::A);
+        let offset = match params.workload {
+            WorkloadKind::Update | WorkloadKind::Cron => INTO_WORK.min(self.client(a).work / 2),
+            // With its usual values, client-go renews at `INTO_TERM`. The fault comes after that.
+            WorkloadKind::Leader if params.profile().is_timed_by_waiters() => INTO_TERM + INTO_WORK,
+            WorkloadKind::Leader => INTO_TERM,
+        };
+        let only = |fault: Fault, start| [fault.starting(start)].into();
+        let in_work = |fault| only(fault, Start::After { client: a, anchor: Anchor::Work, offset });
+        let for_good = |kind| in_work(Fault::new(kind, Target::Client(a), Extent::Forever));
+        let (length, lasting) = (params.pause, Extent::For(params.pause));
+        let step = Extent::By(params.profile().finite_lease() + Duration::from_secs(1));
+        match params.scenario {
+            Scenario::Normal | Scenario::Overrun | Scenario::Late => FaultList::default(),
+            Scenario::Pause => in_work(Fault::pause(a, length)),
+            Scenario::CheckPause => only(Fault::pause(a, length), Start::on(a, Anchor::Checked)),
+            Scenario::Delay => {
+                let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), lasting);
+                only(delay, Start::on(a, Anchor::Write))
+            }
+            Scenario::Crash => in_work(Fault::crash(a)),
+            Scenario::Partition => {
+                in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
+            }
+            Scenario::Outage => in_work(self.kept_away(params.down.lasting(length))),
+            Scenario::Hang => for_good(Hang),
+            Scenario::Stop => for_good(Stop),
+            Scenario::Revoke => for_good(Revoke),
+            Scenario::ClockJump if params.profile().goes_by_client_clocks() => {
+                [Fault::new(Jump, Target::Client(ClientId::B), step)].into()
+            }
+            Scenario::ClockJump => self.with_bare_majority(|last| Fault::new(Jump, last, step)),
+            Scenario::Failover => self.with_bare_majority(|last| match params.profile().failover {
+                Failover::Election | Failover::Promotion => {
+                    Fault::new(FailsOver, Target::Service, Extent::Instant)
+                }
+                Failover::Restart => Fault::new(
+                    Restart,
+                    last,
+                    Extent::For(QUICK_RESTART.max(params.least_absence())),
+                ),
+            }),
+            Scenario::Custom => params.faults.filter_map(|_, fault| Some(self.kept_away(fault))),
+        }
+    }
+
+    /// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
+    /// one of them.
+    fn with_bare_majority(&self, fault: impl Fn(Target) -> Fault) -> FaultList {
+        let (a, reached) = (ClientId::A, self.profile().majority());
+        let cut = |server| {
+            Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
+        };
+        let cuts = ServerId::first(self.profile().servers).skip(reached.into()).map(cut);
+        let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
+        // There are fewer servers than places in the list.
+        FaultList::of(cuts.chain([fault(last).starting(Start::on(a, Anchor::Acquired))]))
+            .unwrap_or_default()
+    }
+}

@@ -1,0 +1,101 @@
+//! The lesson: where a run stands in the [`CHAPTERS`], and what comes before and after it.
+
+use locksim_analysis::Run;
+use locksim_params::Query;
+
+use super::chapters::{CHAPTERS, NUMBERED};
+
+/// One idea, with the runs that show it. The next button, the slides, the article and the notes for
+/// a lecture all follow the list of chapters.
+pub struct Chapter {
+    /// The anchor of its section in the article.
+    pub id: &'static str,
+    /// Its idea, as a sentence without a full stop.
+    pub title: &'static str,
+    /// Its runs, in order. There is at least one, and no two stops of the lesson have the same.
+    pub stops: &'static [Stop],
+    /// Which of them stands beside its section, from 0.
+    pub figure: usize,
+    /// The text of its section, as HTML. It is empty in the browser, where the page has it already.
+    pub section: &'static str,
+}
+
+/// One run of a chapter.
+pub struct Stop {
+    /// The words on the button that leads here: a question or a result, and what changes.
+    pub button: [&'static str; 2],
+    /// Its query.
+    pub link: &'static str,
+    /// What it teaches, in a sentence or two.
+    pub point: &'static str,
+}
+
+impl Stop {
+    /// What its link says.
+    pub fn query(&self) -> Query {
+        Query::parse(self.link).0
+    }
+}
+
+impl Chapter {
+    /// The runs of its stops. Their pictures share one scale.
+    pub fn runs(&self) -> Vec<Run> {
+        self.stops.iter().map(|stop| Run::of(stop.query().params)).collect()
+    }
+}
+
+/// A stop of the lesson. The default is the first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Position {
+    chapter: usize,
+    stop: usize,
+}
+
+impl Position {
+    /// All stops, in order.
+    pub fn all() -> impl Iterator<Item = Position> {
+        let stops = |(chapter, it): (usize, &Chapter)| {
+            (0..it.stops.len()).map(move |stop| Position { chapter, stop })
+        };
+        CHAPTERS.iter().enumerate().flat_map(stops)
+    }
+
+    /// The first stop of each chapter.
+    pub fn beginnings() -> impl Iterator<Item = Position> {
+        Position::all().filter(|it| it.stop == 0)
+    }
+
+    /// The stop that a link shows, if it shows one.
+    pub fn of(query: &Query) -> Option<Position> {
+        let shown = |query: &Query| (query.params.settled(), query.view.is_veiled());
+        let wanted = shown(query);
+        Position::all().find(|it| shown(&it.stop().query()) == wanted)
+    }
+
+    /// The chapter that it is in.
+    pub fn chapter(self) -> &'static Chapter {
+        &CHAPTERS[self.chapter]
+    }
+
+    /// Its run and its words.
+    pub fn stop(self) -> &'static Stop {
+        &self.chapter().stops[self.stop]
+    }
+
+    /// The number of its chapter, from 1. The chapters after the summary have none.
+    pub fn number(self) -> Option<usize> {
+        (self.chapter < NUMBERED).then_some(self.chapter + 1)
+    }
+
+    /// The stop after it. `None`: the summary comes next.
+    pub fn next(self) -> Option<Position> {
+        let next = Position::all().skip_while(|it| *it != self).nth(1)?;
+        (next.chapter == self.chapter || next.number().is_some()).then_some(next)
+    }
+
+    /// The stop before it. A chapter after the summary comes after the last one with a number.
+    pub fn previous(self) -> Option<Position> {
+        let before = Position::all().take_while(|it| *it != self);
+        before.filter(|it| it.chapter == self.chapter || it.number().is_some()).last()
+    }
+}

@@ -1,0 +1,114 @@
+//! The lesson, and the exercises: break this lock, or mend it.
+//!
+//! An [`Exercise`] is data. An answer is a link, and a [`Grading`] judges it by running it. No
+//! solution is stored, so every valid one counts.
+
+mod chapters;
+mod exercises;
+mod grading;
+mod homework;
+mod lesson;
+
+pub use chapters::{CHAPTERS, NUMBERED, TAKEAWAYS};
+pub use exercises::EXERCISES;
+pub use grading::{Attack, Grade, Grading};
+pub use homework::{Submission, submissions};
+pub use lesson::{Chapter, Position, Stop};
+use locksim_model::ClientId;
+use locksim_params::{Bounds, KEYS, Key, Keyword, Params, Query, faults, schema};
+
+use crate::text::{list, number};
+
+/// One task.
+#[derive(PartialEq, Debug)]
+pub struct Exercise {
+    /// A few words for a heading.
+    pub title: &'static str,
+    /// The lock, and what to do with it.
+    pub task: &'static str,
+    /// The query of the run that students begin with. Never that of the default run.
+    pub start: &'static str,
+    /// The settings that they may change. The goal says whether they may change faults.
+    pub keys: &'static [&'static Key],
+    /// What counts as solved.
+    pub goal: Goal,
+    /// From a nudge to nearly the solution.
+    pub hints: &'static [&'static str],
+    /// What it teaches, shown once it is solved. It must be true for every solution.
+    pub lesson: &'static str,
+}
+
+/// What counts as solved.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Goal {
+    /// Cause the harm with faults within the bounds, or rightly say that this is impossible.
+    /// That claim needs an attempt: faults that would cause the harm with a single Redis.
+    Break(Bounds),
+    /// Choose settings for which a search within the bounds finds nothing.
+    Defend(Bounds),
+    /// Find the shortest lease that keeps the lock through any freeze as long as `pause`.
+    ShortestLease,
+}
+
+impl Exercise {
+    /// The exercise with a number, from 1.
+    ///
+    /// # Errors
+    ///
+    /// Names the number, and those that there are.
+    pub fn numbered(number: u8) -> Result<&'static Exercise, String> {
+        let last = EXERCISES.len();
+        match usize::from(number).checked_sub(1) {
+            None => Err(format!("The link names no exercise. It needs exercise=1 to {last}.")),
+            Some(index) => EXERCISES
+                .get(index)
+                .ok_or_else(|| format!("exercise={number} is not possible: it takes 1 to {last}.")),
+        }
+    }
+
+    /// The same link, with what it leaves out: the start if it has no run, or the scenario of a defence.
+    pub fn open(&self, link: Query) -> Query {
+        let (start, usual) = (Query::parse(self.start).0.params, Params::default());
+        let params = match self.goal {
+            _ if link.params == usual => start,
+            Goal::Defend(_) | Goal::ShortestLease if link.params.scenario == usual.scenario => {
+                Params { scenario: start.scenario, ..link.params }
+            }
+            Goal::Break(_) | Goal::Defend(_) | Goal::ShortestLease => link.params,
+        };
+        Query { params, ..link }
+    }
+
+    /// Why a link is no answer, if it changes something that is locked.
+    pub fn broken_rule(&self, answer: &Query) -> Option<String> {
+        let (start, params) =
+            (Query::parse(self.start).0.params.settled(), answer.params.settled());
+        // A scenario is only a short way to write faults.
+        let [locked, given] = [start, params].map(|it| Query::from(it.as_custom()));
+        let is_free = |key: &'static Key| {
+            self.keys.contains(&key)
+                || *key == schema::JOB
+                    && start.setup().clients[ClientId::A] == params.setup().clients[ClientId::A]
+                || matches!(self.goal, Goal::Break(_))
+                    && (*key == schema::FAULTS || !(key.matters)(&locked.params))
+        };
+        let is_changed =
+            |key: &&&'static Key| !is_free(key) && (key.get)(&locked) != (key.get)(&given);
+        if let Some(key) = KEYS.iter().find(is_changed) {
+            let [locked, given] = [locked, given].map(|it| key.kind.print((key.get)(&it)));
+            let locked = if locked.is_empty() { "none" } else { &locked };
+            return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
+        }
+        let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
+        let all = params.setup().faults;
+        if let Some(fault) = all.iter().find(|it| !kinds.contains(it.kind)) {
+            let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
+            let (fault, allowed) = (faults::print_fault(fault), list(&allowed));
+            return Some(format!("faults={fault}: this exercise allows only {allowed}."));
+        }
+        (all.len() > max_faults.into()).then(|| {
+            let (given, most) = (number(all.len()), number(max_faults.into()));
+            format!("The link has {given} faults. This exercise allows {most}.")
+        })
+    }
+}

@@ -1,0 +1,46 @@
+//! Works out the runs of a scene bit by bit, so that the page can answer a reader in between.
+
+use locksim_analysis::Run;
+use locksim_model::{Budget, Recording};
+use locksim_params::Params;
+
+use super::scene::{Place, Runs, Scene};
+use crate::text::Verdict;
+
+/// A scene whose runs are under way.
+pub struct Draft {
+    runs: Runs,
+    own: Recording,
+    other: Option<Recording>,
+}
+
+impl Draft {
+    /// Nothing has happened in it yet.
+    pub fn new(runs: Runs) -> Draft {
+        let recording = |params: Params| Recording::new(params.setup());
+        Draft { runs, own: recording(runs.own), other: runs.other.map(recording) }
+    }
+
+    /// Goes on for so many steps. Whether there is more to do.
+    pub fn advance(&mut self, steps: u64) -> bool {
+        let budget = Budget::of(steps);
+        self.own.advance(&budget);
+        if let Some(other) = &mut self.other {
+            other.advance(&budget);
+        }
+        budget.is_spent()
+    }
+
+    /// The scene, once there is no more to do. `None` if `judge` has no verdict on its run.
+    pub fn finish(
+        self,
+        place: Place,
+        judge: impl FnOnce(&Run) -> Option<Verdict>,
+    ) -> Option<Scene> {
+        let sorted =
+            |(params, recording): (Params, Recording)| Run::from_trace(params, recording.finish());
+        let run = self.runs.shown(sorted((self.runs.own, self.own)));
+        let verdict = judge(&run)?;
+        Some(Scene::told(run, verdict, self.runs.other.zip(self.other).map(sorted), place))
+    }
+}

@@ -1,0 +1,58 @@
+//! A run as JSON.
+
+use locksim_analysis::{Run, explain};
+use locksim_model::{Event, EventKind, Trace};
+use locksim_params::Keyword;
+use serde_json::{Map, Value, json as value};
+
+use crate::text::{Line, Verdict, actor_name, log, verdict};
+
+/// A run as JSON: its query, verdict and outcome, the places of the events that prove each fact, and the
+/// events, with a sentence where the log tells of them.
+pub fn json(run: &Run, query: &str) -> String {
+    let trace = &run.trace;
+    let lines = log(run);
+    let text = |event: usize| told(&lines, event).map(|line| &line.text);
+    let mut outcome = value!(trace.outcome);
+    outcome["headline"] = trace.outcome.class().word().into();
+    let events: Vec<Value> = trace
+        .events
+        .iter()
+        .enumerate()
+        .map(|(index, event)| event_json(trace, event, text(index)))
+        .collect();
+    let proofs = trace.proofs();
+    let proofs: Map<String, Value> = proofs
+        .iter()
+        .filter_map(|proof| Some((proof.property.proof_key()?.into(), value!(proof.events))))
+        .collect();
+    let Verdict { title, reason, causes, .. } = verdict(run, &explain(run));
+    let verdict = value!({ "title": title, "reason": reason, "causes": causes });
+    value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
+}
+
+/// The kind of an event is its name; what belongs to it follows as `details`.
+fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
+    let (kind, details) = name_and_details(&event.kind);
+    value!({
+        "at_us": event.at,
+        "actor": actor_name(event.actor, &trace.setup),
+        "attempt": event.attempt,
+        "kind": kind,
+        "details": details,
+        "text": text,
+    })
+}
+
+/// The name of a kind of event, and what belongs to it.
+fn name_and_details(kind: &EventKind) -> (String, Value) {
+    match value!(kind) {
+        Value::Object(map) => map.into_iter().next().unwrap_or_default(),
+        name => (name.as_str().unwrap_or_default().into(), Value::Null),
+    }
+}
+
+/// The step that tells of an event. Steps are in the order of what they tell.
+fn told(lines: &[Line], event: usize) -> Option<&Line> {
+    lines.binary_search_by_key(&event, |line| line.event).ok().map(|place| &lines[place])
+}

@@ -1,0 +1,57 @@
+//! The files of a run: its story as a GIF, its steps as text, and its events as JSON .
+//! The JSON can be opened again.
+//!
+//! Everything here is a function of a query, and of the address at which the page shows it.
+
+mod animation;
+mod json;
+mod log;
+mod open;
+#[cfg(not(target_arch = "wasm32"))]
+mod raster;
+mod settings;
+
+pub use animation::Gif;
+pub use json::json;
+use locksim_model::Policy;
+use locksim_params::{Keyword, Params, Query};
+pub use log::log;
+pub use open::{LONGEST, check_length, open};
+#[cfg(not(target_arch = "wasm32"))]
+pub use raster::pixels;
+pub use settings::{Setting, settings};
+
+/// The address of a query on a page, made from the present address of that page. It leads to the
+/// whole page, and not to an embedded figure.
+pub fn address(page: &str, query: &Query) -> String {
+    let page = page.split(['?', '#']).next().unwrap_or_default();
+    let link = Query { view: query.view.whole(), ..*query }.print();
+    if link.is_empty() { page.into() } else { format!("{page}?{link}") }
+}
+
+/// A name for a file that says which run is in it, such as `lock-etcd-pause.svg`.
+pub fn file_name(query: &Query, ending: &str) -> String {
+    let settled = query.settled().params;
+    let (service, scenario) = (settled.service.word(), settled.scenario.word());
+    let storage = match settled.storage {
+        Policy::Any => String::new(),
+        Policy::Fencing
+        | Policy::Conditional
+        | Policy::Value
+        | Policy::Idempotent
+        | Policy::Transaction => ["-", settled.storage.word()].concat(),
+    };
+    // Two runs in one folder must not share a name, or a README would show the wrong one.
+    let usual = Params {
+        service: settled.service,
+        scenario: settled.scenario,
+        storage: settled.storage,
+        ..Params::default()
+    };
+    let hash = Query::from(settled)
+        .print()
+        .bytes()
+        .fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
+    let rest = if settled == usual { String::new() } else { format!("-{hash:08x}") };
+    format!("lock-{service}-{scenario}{storage}{rest}.{ending}")
+}

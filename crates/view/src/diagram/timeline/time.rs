@@ -1,0 +1,215 @@
+//! Draws the time axis and the line for the present moment.
+
+use locksim_model::Time;
+use locksim_params::FIRST_IN_MINUTES;
+
+use super::lanes::Lane;
+use super::{Drawing, Layer};
+use crate::diagram::collision::{Area, Weight};
+use crate::diagram::metrics::width;
+use crate::diagram::palette::Ink;
+use crate::diagram::shape::{Look, Pen, Point, Shape};
+use crate::text::{exact, instant};
+
+const MINUTE: u64 = 60_000_000;
+const HOUR: u64 = 60 * MINUTE;
+
+/// How far apart the marks on the axis can be, in microseconds.
+const STEPS: [u64; 22] = [
+    10_000,
+    20_000,
+    50_000,
+    100_000,
+    200_000,
+    500_000,
+    1_000_000,
+    2_000_000,
+    5_000_000,
+    10_000_000,
+    20_000_000,
+    MINUTE,
+    2 * MINUTE,
+    5 * MINUTE,
+    10 * MINUTE,
+    30 * MINUTE,
+    HOUR,
+    2 * HOUR,
+    6 * HOUR,
+    12 * HOUR,
+    24 * HOUR,
+    96 * HOUR,
+];
+
+/// The size of the numbers on the axis.
+const SIZE: i32 = 12;
+
+impl Drawing<'_> {
+    /// Where time is torn out, a strip of bare paper cuts each lane in which something lasts.
+    pub fn draw_tears(&mut self) {
+        for (left, right) in self.axis.tears().collect::<Vec<_>>() {
+            let (left, right) = (self.left + left, self.left + right);
+            // An empty storage keeps its room for what the clients read.
+            let is_empty = !self.run.repeats()
+                && self.run.saved.first().is_none_or(|it| self.x(it.at) > right);
+            let storage = self.lanes.storage;
+            for lane in self.lanes.all().into_iter().filter(|lane| !is_empty || *lane != storage) {
+                let area = (left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
+                self.space.take(area, Weight::Line);
+                if self.is_crossed(lane, (left + right) / 2.0) {
+                    self.draw_tear(area);
+                }
+            }
+        }
+    }
+
+    /// Whether a bar or a ground covers a lane at a column.
+    fn is_crossed(&self, lane: Lane, x: f64) -> bool {
+        let crosses = |shape: &Shape| {
+            let Shape::Area { corners, .. } = shape else { return false };
+            let reaches = |beyond: &dyn Fn(&Point) -> bool| corners.iter().any(beyond);
+            reaches(&|it| it.0 < x)
+                && reaches(&|it| it.0 > x)
+                && reaches(&|it| it.1 < lane.bottom())
+                && reaches(&|it| it.1 > lane.top)
+        };
+        self.layers[..Layer::Tear as usize].iter().flatten().any(crosses)
+    }
+
+    fn draw_tear(&mut self, (left, top, right, bottom): Area) {
+        let teeth = ((bottom - top) / 8.0).round();
+        let edge = |x: f64| {
+            let tooth = move |tooth: u32| {
+                let side = if tooth.is_multiple_of(2) { -2.0 } else { 2.0 };
+                (x + side, top + (bottom - top) * f64::from(tooth) / teeth)
+            };
+            (0..=teeth as u32).map(tooth).collect::<Vec<Point>>()
+        };
+        let edges = [edge(left + 4.0), edge(right - 4.0)];
+        let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
+        self.area(Layer::Tear, around, Look::fill(Ink::Paper));
+        for edge in &edges {
+            self.path(Layer::Tear, edge, Pen::new(Ink::Mute, 1.0));
+        }
+    }
+
+    pub fn draw_axis(&mut self) {
+        if self.lanes.sizes.axis == 0.0 {
+            return;
+        }
+        let y = self.lanes.axis;
+        let mut from = self.left;
+        let tears: Vec<(f64, f64)> =
+            self.axis.tears().map(|(l, r)| (self.left + l, self.left + r)).collect();
+        for &(left, right) in &tears {
+            self.line(Layer::Text, (from, y), (left, y), Pen::new(Ink::Hair, 1.0));
+            for x in [left, right] {
+                self.line(
+                    Layer::Text,
+                    (x - 2.5, y + 4.0),
+                    (x + 2.5, y - 4.0),
+                    Pen::new(Ink::Mute, 1.5),
+                );
+            }
+            from = right;
+        }
+        self.line(Layer::Text, (from, y), (self.right, y), Pen::new(Ink::Hair, 1.0));
+        self.draw_marks(y, &tears);
+    }
+
+    fn draw_marks(&mut self, y: f64, tears: &[(f64, f64)]) {
+        let is_wide = |&&step: &&u64| {
+            let least = match self.axis.width() < 400.0 {
+                true if step < 1_000_000 => 44.0,
+                true => 30.0,
+                false => 62.0,
+            };
+            step as f64 / 1e6 * self.axis.scale() >= least
+        };
+        let step = *STEPS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
+        let marks = self.axis.whole().flat_map(|(from, to)| {
+            let first = from.as_micros().div_ceil(step);
+            (first..=to.as_micros() / step).map(move |mark| Time::from_micros(mark * step))
+        });
+        let marks: Vec<Time> = marks.collect();
+        for &at in &marks {
+            self.line(
+                Layer::Text,
+                (self.x(at), y),
+                (self.x(at), y + 4.0),
+                Pen::new(Ink::Hair, 1.0),
+            );
+        }
+        // The first and the last number have the unit, and come before those between.
+        let mut taken: Vec<(f64, f64)> = Vec::new();
+        let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
+        // In a long run every number has its units, and whole minutes come first.
+        let is_long = self.axis.end() >= Time::ZERO + FIRST_IN_MINUTES;
+        let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
+        for (at, unit) in
+            minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
+        {
+            let words = if is_long { self.long_mark(at) } else { Some(format!("{at}{unit}")) };
+            let Some(words) = words else { continue };
+            let (x, length) = (self.x(at), width(&words, SIZE, false));
+            let left = (x - length / 2.0).min(self.right - length).max(self.left);
+            let right = left + length;
+            let covers = taken.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
+            let is_torn = |&(from, to): &(f64, f64)| {
+                left < to + 3.0 && right > from - 3.0 && x >= from - 4.0 && x <= to + 4.0
+            };
+            if !covers && !tears.iter().any(is_torn) {
+                taken.push((left, right));
+                self.text(Layer::Text, (left, y + 13.0), &words, SIZE, false, Ink::Mute);
+            }
+        }
+    }
+
+    /// The words of a mark in a long run. Seconds count from the whole minute before them, if no tear
+    /// lies between.
+    fn long_mark(&self, at: Time) -> Option<String> {
+        let minute = Time::from_micros(at.as_micros() / MINUTE * MINUTE);
+        if at == minute || at < Time::ZERO + FIRST_IN_MINUTES {
+            return Some(instant(at));
+        }
+        match self.axis.whole().any(|(from, to)| from <= minute && at <= to) {
+            true => Some(["+", &exact(at.since(minute))].concat()),
+            false => (at.as_micros() < HOUR).then(|| instant(at)),
+        }
+    }
+
+    /// While the story is told, a line ends what has happened so far.
+    pub fn draw_now(&mut self) {
+        let Some(now) = self.now() else {
+            return;
+        };
+        let x = self.x(now);
+        for lane in self.lanes.all() {
+            let (top, bottom) = ((x, lane.top - 2.0), (x, lane.bottom() + 2.0));
+            self.line(Layer::Mark, top, bottom, Pen::new(Ink::Mute, 1.5));
+        }
+        if self.lanes.sizes.axis > 0.0 {
+            let y = self.lanes.axis;
+            let corners = [(x, y), (x - 5.0, y + 8.0), (x + 5.0, y + 8.0)];
+            self.area(Layer::Top, corners, Look::fill(Ink::Ink));
+        }
+        self.draw_message();
+    }
+
+    /// A message on its way.
+    fn draw_message(&mut self) {
+        let moment = self.view.moment;
+        let Some((message, part)) = moment.and_then(|moment| moment.message.as_ref()) else {
+            return;
+        };
+        let client = self.lanes.client(message.client);
+        let (from, to) = if message.is_grant {
+            (self.lanes.lock.bottom(), client.top)
+        } else {
+            (client.bottom(), self.lanes.storage.top)
+        };
+        let radius = if self.lanes.sizes.disc > 0.0 { self.lanes.sizes.disc } else { 6.0 } + 3.0;
+        let x = self.edge().max(self.left + radius);
+        let y = from + (to - from) * part;
+        self.carrier(message.client, (x, from), (x, y), radius, &message.carries);
+    }
+}

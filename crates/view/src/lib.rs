@@ -1,0 +1,14 @@
+//! Everything that a reader sees of a run, as pure functions that need no browser.
+//!
+//! | module | content |
+//! | --- | --- |
+//! | [`text`] | the summary sentence, step log, captions, labels and verdict |
+//! | [`diagram`] | the timeline's layout, animation and painting; exports and embed snippets |
+//! | [`course`] | the lesson's chapters, the exercises and their grading |
+
+pub mod course;
+pub mod diagram;
+mod resource;
+pub mod text;
+
+pub use resource::Resource;

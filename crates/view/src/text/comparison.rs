@@ -1,0 +1,146 @@
+//! Names two runs by their different settings, and says where they part.
+
+use locksim_analysis::Run;
+use locksim_analysis::comparison::Difference;
+use locksim_model::{Fault, FaultList, Policy};
+use locksim_params::faults::print_fault;
+use locksim_params::{Against, Query, Value, other_check, schema};
+
+use super::log::log;
+use super::names::{instant, policy_name, service_name, unbroken};
+use super::settings;
+
+/// A name for each of two runs that says in what it differs from the other.
+pub fn names(this: &Query, that: &Query) -> [String; 2] {
+    [name(this, that), name(that, this)]
+}
+
+/// The settings in which a run differs from another, without those that make no difference to it.
+fn name(this: &Query, that: &Query) -> String {
+    let parts = that.differences(this).filter_map(|key| {
+        let value = match [(key.get)(this), (key.get)(that)] {
+            [Value::Faults(these), Value::Faults(those)] => faults(&these, &those),
+            _ if key == &schema::LIBRARY => {
+                return Some(format!(
+                    "Library: {}",
+                    this.params.library().map_or("none", |it| it.name)
+                ));
+            }
+            _ => settings::value(key, this),
+        };
+        Some([key.label?, ": ", &value].concat())
+    });
+    let parts: Vec<String> = parts.collect();
+    if parts.is_empty() { "Everything else the same".into() } else { parts.join(", ") }
+}
+
+/// The faults that only this run has. If there are none, those that only the other run has, after
+/// "without".
+fn faults(these: &FaultList, those: &FaultList) -> String {
+    let only = |these: &FaultList, those: &FaultList| {
+        let is_missing = |fault: &&Fault| !those.iter().any(|other| other == *fault);
+        let missing: Vec<String> = these.iter().filter(is_missing).map(print_fault).collect();
+        missing.join(", ")
+    };
+    match (only(these, those), only(those, these)) {
+        (own, _) if !own.is_empty() => own,
+        (_, lacked) if !lacked.is_empty() => "without ".to_string() + &lacked,
+        _ => these.iter().map(print_fault).collect::<Vec<String>>().join(", "),
+    }
+}
+
+/// The names of the two runs, by their places on the page.
+const PLACES: [&str; 2] = ["Above", "Below"];
+
+/// Says when two runs part, and what each of them does then.
+pub fn parting(difference: Difference, runs: [&Run; 2]) -> String {
+    let mut told = format!("They part at {}.", unbroken(&instant(difference.at)));
+    for ((place, step), run) in PLACES.iter().zip(difference.steps).zip(runs) {
+        let line = log(run).into_iter().find(|line| Some(line.number) == step);
+        let text = line.map_or("Nothing more happens.".into(), |line| line.text);
+        told += &format!(" {place}: {text}");
+    }
+    told
+}
+
+/// The lower run in words that follow "below".
+pub fn against_name(against: Against, query: &Query) -> String {
+    match against {
+        Against::Check => check_name(query),
+        Against::Service(service) => {
+            let (own, other) = (query.settled().params, against.beside(query, None).other());
+            // Another service may not have what the storage checks.
+            let lacks = other.is_some_and(|other| other.params.storage != own.storage);
+            let check = if lacks { ", and without a check" } else { "" };
+            format!("with {}{check}", service_name(service))
+        }
+        Against::Before => "before your last change".into(),
+    }
+}
+
+/// The same with another check, in words that follow "the same".
+pub fn check_name(query: &Query) -> String {
+    match other_check(&query.params.settled()) {
+        Policy::Any => "without a check".into(),
+        check => format!("with {}", policy_name(check)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn named(link: &str) -> [String; 2] {
+        let (query, notices) = Query::parse(link);
+        assert_eq!(notices, [], "{link}");
+        names(&query, &query.other().expect("there is another run"))
+    }
+
+    #[test]
+    fn two_runs_are_named_by_what_they_differ_in() {
+        for (link, this, that) in [
+            (
+                "compare=storage:fencing",
+                "The storage checks: nothing",
+                "The storage checks: fencing tokens",
+            ),
+            ("compare=service:redis", "Lock service: etcd", "Lock service: Redis"),
+            (
+                "lease=6&compare=lease:5;renew:on",
+                "Lease: 6 s, A holder renews its lease: As its library does",
+                "Lease: 5 s, A holder renews its lease: Yes",
+            ),
+            // The token does not count for etcd.
+            (
+                "compare=service:redis;token:incr",
+                "Lock service: etcd",
+                "Lock service: Redis, Fencing token: From a counter (INCR)",
+            ),
+            (
+                "scenario=custom&faults=crash:B:2,pause:A:1:8&compare=faults:crash:B:2,pause:A:1:9",
+                "Faults: pause:A:1:8",
+                "Faults: pause:A:1:9",
+            ),
+            (
+                "scenario=custom&faults=crash:B:2&compare=faults:crash:B:2,pause:A:1:9",
+                "Faults: without pause:A:1:9",
+                "Faults: pause:A:1:9",
+            ),
+            (
+                "compare=starts:0,1",
+                "Clients ask for the lock: A at 0 s, B at 0.25 s",
+                "Clients ask for the lock: A at 0 s, B at 1 s",
+            ),
+        ] {
+            assert_eq!(named(link), [this, that], "{link}");
+        }
+    }
+
+    #[test]
+    fn a_service_without_tokens_is_compared_with_versions() {
+        let redlock = Query::parse("service=redlock").0;
+        assert_eq!(check_name(&redlock), "with versions");
+        assert_eq!(check_name(&Query::default()), "with fencing tokens");
+        assert_eq!(check_name(&Query::parse("storage=fencing").0), "without a check");
+    }
+}

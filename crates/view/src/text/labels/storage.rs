@@ -1,0 +1,212 @@
+//! The labels in the lane of the storage.
+
+use locksim_analysis::run::{Read, Refused, ScheduledJob};
+use locksim_model::{
+    ClientId, Duration, Period, Policy, Refusal, Setup, Version, WorkloadKind, Write,
+};
+use locksim_params::{Params, Scenario};
+
+use super::{Forms, forms};
+use crate::Resource;
+use crate::text::names::service_name;
+use crate::text::phrases::{about, lines, owners, times};
+
+/// A client that leaves out a job.
+pub fn skipping() -> Forms {
+    forms(["skips"])
+}
+
+/// The beginning of a period.
+pub fn job_due(period: Period) -> Forms {
+    vec![format!("job {period} is due"), format!("job {period}")]
+}
+
+/// A row of periods without an e-mail.
+pub fn missed(row: &[ScheduledJob], is_for_ever: bool) -> Forms {
+    match row.len() {
+        _ if is_for_ever => forms(["the job never runs again", "never again"]),
+        1 => vec![format!("job {} does not run", row[0].period), "missed".into()],
+        many => vec![format!("{many} jobs do not run"), format!("{many} missed")],
+    }
+}
+
+/// An e-mail that has arrived so many times by now.
+pub fn duplicate(count: usize) -> Forms {
+    vec![format!("sent {}", times(count)), times(count)]
+}
+
+/// What stands on a payment: the number of its invoice. A client pays the one after the last that it has read.
+pub fn invoice(write: &Write, workload: WorkloadKind) -> String {
+    let number = write.period.map_or_else(|| write.base.next().to_string(), |it| it.to_string());
+    // The numbers of a leader, and those of a job after many periods, would not fit.
+    if workload.keeps_lock() || number.len() > 2 { "$".into() } else { format!("#{number}") }
+}
+
+/// The name of the lane for what a lock guards, and what is checked there.
+pub fn lane_of(guards: Resource, policy: Policy) -> (&'static str, &'static str) {
+    match guards {
+        Resource::Effect if policy == Policy::Any => ("Payments", "without keys"),
+        Resource::Effect => ("Payments", "with keys"),
+        Resource::Data => ("Writes", ""),
+        Resource::Work => ("Work done", ""),
+    }
+}
+
+/// A second time for what a lock guards.
+pub fn repeated(guards: Resource) -> Forms {
+    match guards {
+        Resource::Effect => forms(["paid twice", "twice"]),
+        Resource::Data => forms(["written twice", "twice"]),
+        Resource::Work => forms(["done twice", "twice"]),
+    }
+}
+
+/// A request that is dropped for its idempotency key.
+pub fn same_key() -> Forms {
+    forms(["dropped: the same key", "dropped"])
+}
+
+/// A write that takes so much longer than usual.
+pub fn slow_write(client: ClientId, delay: Duration) -> Forms {
+    let delay = about(delay);
+    vec![
+        format!("{client}’s write is on its way for {delay}"),
+        format!("on its way for {delay}"),
+        "on its way".into(),
+    ]
+}
+
+/// What a client finds when it reads.
+pub fn read(Read { client, parts, version, .. }: &Read) -> Forms {
+    let found = if parts.is_empty() { "empty".into() } else { lines(parts) };
+    let version = version.map(|it| format!(" v{it}")).unwrap_or_default();
+    vec![format!("{client} reads{version}: {found}"), format!("{client} reads{version}")]
+}
+
+/// The writes of one leader in a row.
+pub fn term(client: ClientId) -> Forms {
+    vec![format!("{client}’s writes"), client.to_string()]
+}
+
+/// Writes of several leaders in quick succession, none of which has read the one before.
+pub fn contested() -> Forms {
+    forms(["they overwrite each other", "both overwrite", "both write", "both"])
+}
+
+/// A client’s line in the file, which may be all that is left of it. `version` is that of the file, if
+/// the storage checks it.
+pub fn line(part: ClientId, is_all_left: bool, version: Option<Version>) -> Forms {
+    match version {
+        Some(version) => vec![
+            format!("{part}’s line, v{version}"),
+            format!("{part}, v{version}"),
+            part.to_string(),
+        ],
+        None if is_all_left => {
+            vec![format!("{part}’s line only"), format!("{part} only"), part.to_string()]
+        }
+        None => vec![format!("{part}’s line"), part.to_string()],
+    }
+}
+
+/// A late write that does no damage.
+pub fn late_write(client: ClientId) -> Forms {
+    vec![
+        format!("{client} writes too late, but hits nothing"),
+        format!("{client} is late, but hits nothing"),
+        "too late".into(),
+    ]
+}
+
+/// The data of some clients, which a write has made disappear.
+pub fn loss(losers: &[ClientId], writer: ClientId) -> Forms {
+    match losers {
+        [one] => {
+            vec![
+                format!("{one}’s data is lost: {writer} never read it"),
+                format!("{writer} never read {one}’s line"),
+                format!("{one}’s data is lost"),
+                format!("{one}’s data lost"),
+                "lost".into(),
+            ]
+        }
+        [_, last] => vec![
+            format!("{} data is lost", owners(losers)),
+            format!("{last}’s data is lost"),
+            "data is lost".into(),
+            "lost".into(),
+        ],
+        many => vec![
+            format!("The data of {} clients is lost", many.len()),
+            format!("{} updates lost", many.len()),
+            "data is lost".into(),
+            "lost".into(),
+        ],
+    }
+}
+
+/// A write that the storage refuses.
+pub fn refusal(setup: &Setup, refusal: &Refused) -> Forms {
+    let client = refusal.write.client;
+    let service = service_name(setup.service.kind());
+    let mut words = match refusal.why {
+        Refusal::Token { highest } => match refusal.write.token {
+            Some(token) => vec![format!("Refused: {token} is below {highest}")],
+            None => vec!["Refused: it has no token".into()],
+        },
+        Refusal::Version { stored } => vec![
+            format!(
+                "Refused: {client} has read version {}, now it is {stored}",
+                refusal.write.base
+            ),
+            format!("Refused: {client} has read an old version"),
+        ],
+        Refusal::Value { .. } => vec![
+            "Refused: another lock value was there last".into(),
+            "Refused: wrong lock value".into(),
+        ],
+        Refusal::Transaction => vec![format!("Refused: {client}’s lock is gone")],
+        Refusal::Duplicate => return same_key(),
+        Refusal::Sequencer => vec![format!("Refused: {service} says that it is not valid")],
+    };
+    words.extend([format!("{client}’s write is refused"), "refused".into()]);
+    words
+}
+
+/// The flag at the first length of a fault that loses data. `is_open`: all longer ones do too.
+pub fn flag(params: &Params, is_open: bool) -> &'static [&'static str] {
+    if params.storage == Policy::Fencing && !is_open {
+        return &[
+            "data is lost if A wakes here, even with tokens",
+            "lost if A wakes here, even with tokens",
+            "lost here, even with tokens",
+            "lost here",
+        ];
+    }
+    let freezes = match params.scenario {
+        Scenario::Overrun | Scenario::Delay | Scenario::Partition => false,
+        Scenario::Normal
+        | Scenario::Pause
+        | Scenario::CheckPause
+        | Scenario::Crash
+        | Scenario::ClockJump
+        | Scenario::Failover
+        | Scenario::Outage
+        | Scenario::Hang
+        | Scenario::Stop
+        | Scenario::Revoke
+        | Scenario::Late
+        | Scenario::Custom => true,
+    };
+    match (is_open, freezes) {
+        (true, true) => {
+            &["data is lost if A wakes after this", "lost if A wakes after this", "lost after this"]
+        }
+        (true, false) => &["data is lost if it takes longer", "lost if it takes longer"],
+        (false, true) => &["data is lost if A wakes here", "data is lost here"],
+        (false, false) => &["data is lost if it ends here", "data is lost here"],
+    }
+}
+
+/// The shortest form of any label about lost data.
+pub const LOST: &str = "lost";

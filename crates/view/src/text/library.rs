@@ -1,0 +1,84 @@
+//! The settings of a library in words.
+
+use locksim_model::FaultKind;
+use locksim_params::Params;
+use locksim_params::library::{BrokenRule, Relation};
+
+use super::names::exact;
+use super::settings::statement;
+
+/// What a reader gets to copy.
+#[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
+pub struct Printed {
+    /// Code, or else a line for each setting.
+    pub text: String,
+    /// Whether that was run, and with which version.
+    pub origin: String,
+    /// Whether it is code that was run.
+    pub is_code: bool,
+}
+
+/// The settings of a run for its library. `None` without a library.
+pub fn printed(params: &Params) -> Option<Printed> {
+    let library = params.library()?;
+    let (name, version) = (library.name, library.version);
+    if let Some(snippet) = params.snippet() {
+        let origin = format!("We ran this code with {name} {version}, with other numbers.");
+        return Some(Printed { text: snippet.code, origin, is_code: true });
+    }
+    let fields = library.fields.iter().filter(|field| field.applies(params)).map(|field| {
+        let value = field.print(params);
+        let is_number = value.starts_with(|it: char| it.is_ascii_digit());
+        let unit = if is_number { field.unit.symbol() } else { "" };
+        format!("{}: {value} {unit}", field.name).trim_end().into()
+    });
+    let query = (*params).into();
+    let duties = params.own_duties().map(|key| format!("Also: {}.", statement(key, &query)));
+    let origin = match library.program() {
+        Some(_) => {
+            "We did not run this combination of settings, so there is no code for it.".into()
+        }
+        None => format!("We did not run {name}. All that we say about it is from its source."),
+    };
+    let text = fields.chain(duties).collect::<Vec<String>>().join("\n");
+    Some(Printed { text, origin, is_code: false })
+}
+
+/// Why the library would not accept these settings, if it would not.
+pub fn why_refused(params: &Params) -> Option<String> {
+    let BrokenRule { library, field, rule, value, bound } = params.broken_rule()?;
+    let relation = match rule.relation {
+        Relation::Below => "must be below",
+        Relation::AtMost => "must not be above",
+        Relation::AtLeast => "must be at least",
+        Relation::Above => "must be above",
+    };
+    let bound = match rule.bound_name {
+        "" => exact(bound),
+        name => format!("{name}, {}", exact(bound)),
+    };
+    let verb = if library.adjusts { "adjusts its settings with" } else { "refuses" };
+    Some(format!(
+        "{} {verb} {}={value}: {} {relation} {bound}.",
+        library.name, rule.key, field.name
+    ))
+}
+
+/// When a message came, by the first fault of its run.
+pub fn cause_name(fault: Option<FaultKind>) -> &'static str {
+    match fault {
+        None => "without any fault",
+        Some(FaultKind::Pause | FaultKind::Hang) => "after a freeze",
+        Some(FaultKind::Crash | FaultKind::Stop) => "after the holder had ended",
+        Some(FaultKind::Outage) => "when requests hung",
+        Some(FaultKind::Refuse) => "when requests were refused",
+        Some(FaultKind::Forget | FaultKind::Restart) => "after a restart of the server",
+        Some(FaultKind::Partition | FaultKind::Delay | FaultKind::Lose) => {
+            "when a client was cut off"
+        }
+        Some(FaultKind::Failover | FaultKind::Split) => "after a failover",
+        Some(FaultKind::Jump | FaultKind::Back) => "with a wrong clock",
+        Some(FaultKind::Revoke) => "after a forced unlock",
+        Some(FaultKind::Leak) => "after a release that failed",
+    }
+}

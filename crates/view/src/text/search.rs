@@ -1,0 +1,377 @@
+//! The result of a search in words.
+
+use locksim_analysis::search::{Counterexample, Findings, Obstacle, Scope, SearchAnswer};
+use locksim_model::{Anchor, Duration, Extent, Fault, FaultKind, Start, TargetKind, Trial};
+use locksim_params::{Bounds, Kinds, Params, ranges};
+
+use super::facts::property_clause;
+use super::faults::{Tense, fault_clause, fault_names};
+use super::names::{exact, grouped, instant, policy_name, service_name};
+use super::phrases::number;
+
+/// What came of a search.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SearchSummary {
+    /// The runs that were searched: the service, what the storage checks, and the lengths that
+    /// matter most.
+    pub asked: String,
+    /// The answer.
+    pub answer: SearchAnswer,
+    /// What goes wrong and how, or how many runs there are in which it does not, or why nothing was
+    /// searched.
+    pub words: String,
+    /// The bounds of the search, if no run goes wrong; empty with any other answer.
+    pub bounds: String,
+    /// The run that goes wrong.
+    pub bad: Option<Counterexample>,
+}
+
+impl SearchSummary {
+    /// What came of a search in the runs of a link.
+    pub fn new(params: &Params, bounds: &Bounds, findings: &Findings) -> SearchSummary {
+        let scope = Scope::new(params, *bounds);
+        let base = scope.base();
+        let answer = findings.answer();
+        let bad = property_clause(bounds.property);
+        let added: Vec<String> =
+            added(base, findings).map(|fault| fault_told(fault, base)).collect();
+        let words = match answer {
+            SearchAnswer::Yes if !added.is_empty() => format!("{}. Then {bad}.", added.join("; ")),
+            SearchAnswer::Yes if scope.leaves_faults_out() => {
+                format!("without another fault, even without those of its scenario, {bad}.")
+            }
+            SearchAnswer::Yes => format!("as it is, without another fault, {bad}."),
+            SearchAnswer::No if findings.asked == 0 && scope.leaves_faults_out() => {
+                format!(
+                    "we tried only the run without the faults of its scenario, and that is not one in which {bad}."
+                )
+            }
+            SearchAnswer::No if findings.asked == 0 => {
+                format!("we tried only the run as it is, and that is not one in which {bad}.")
+            }
+            SearchAnswer::No => {
+                format!("we tried {}, and found none in which {bad}.", runs(findings.runs))
+            }
+            SearchAnswer::Incomplete => {
+                format!("the search could not try every run. It may still happen that {bad}.")
+            }
+            SearchAnswer::NothingAdded => {
+                let why = scope.why_nothing().map(obstacle);
+                let why = why.unwrap_or("no fault that is chosen can come in this run");
+                format!("nothing was searched: {why}.")
+            }
+        };
+        SearchSummary {
+            asked: asked(base),
+            answer,
+            words,
+            // If something was found, the bounds do not matter.
+            bounds: match answer {
+                SearchAnswer::No | SearchAnswer::Incomplete => bounds_in_words(&scope),
+                SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
+            },
+            bad: findings.bad_run(),
+        }
+    }
+}
+
+/// A number of runs.
+pub fn runs(number: u64) -> String {
+    match number {
+        1 => "1 run".into(),
+        number => format!("{} runs", grouped(number)),
+    }
+}
+
+/// The faults that the search has added to the run that goes wrong.
+fn added<'a>(base: &Params, findings: &'a Findings) -> impl Iterator<Item = &'a Fault> + use<'a> {
+    let faults = findings.counterexample.iter().flat_map(|params| params.faults.iter());
+    let own = base.faults.len();
+    let all = faults.clone().count();
+    faults.take(all.saturating_sub(own))
+}
+
+/// A fault of a list, and when it begins.
+fn fault_told(fault: &Fault, params: &Params) -> String {
+    let what = fault_clause(fault, &params.setup(), Tense::Present);
+    match fault.start {
+        // A late write begins when it is sent, whatever its start says.
+        _ if fault.target.writer().is_some() => what,
+        Start::At(at) => format!("{} into the run {what}", instant(at)),
+        Start::After { client, anchor, offset } => {
+            let point = match anchor {
+                Anchor::Acquired => "has got the lock",
+                Anchor::Work => "has begun its work",
+                Anchor::Checked => "has looked at its lease",
+                Anchor::Write => "has decided to write",
+            };
+            let later = match offset.is_zero() {
+                true => String::new(),
+                false => format!("{} ", exact(offset)),
+            };
+            format!("{later}after {client} {point}, and before anything else, {what}")
+        }
+    }
+}
+
+/// The settings that an answer is about, in a few words.
+fn asked(params: &Params) -> String {
+    let Params { service, storage, clients, work, .. } = *params;
+    let faults = match params.faults.len() {
+        0 => String::new(),
+        1 => ", with the fault that is set".into(),
+        count => format!(", with the {count} faults that are set"),
+    };
+    format!(
+        "{}, the storage checks {}, {}, work of {}, {clients} clients{faults}",
+        service_name(service),
+        policy_name(storage),
+        params
+            .setup()
+            .granted_lease()
+            .finite()
+            .map_or("no expiry".into(), |it| format!("a lease of {}", exact(it))),
+        exact(work),
+    )
+}
+
+/// How far a search goes, in a few sentences.
+pub fn bounds_in_words(scope: &Scope) -> String {
+    let run = match scope.leaves_faults_out() {
+        true => "the run without the faults of its scenario",
+        false => "the run",
+    };
+    if let Some(why) = scope.why_nothing().map(obstacle) {
+        return format!("No fault is added to {run}: {why}.");
+    }
+    let Bounds { max_faults: most, kinds, .. } = scope.bounds();
+    let number = match most {
+        0 => "",
+        1 => "one fault is",
+        2 => "two faults are",
+        3 => "three faults are",
+        _ => "four faults are",
+    };
+    let mut sentences = Vec::new();
+    if most == 0 {
+        sentences.push(format!("No fault is added to {run}."));
+    } else {
+        let names: Vec<String> = kinds.iter().map(|kind| fault_names(kind).noun.into()).collect();
+        sentences.push(format!("At most {number} added to {run}: {}.", any_of(&names)));
+        sentences.extend(begin(kinds));
+        sentences.extend(kinds.iter().filter_map(|kind| extents(scope, kind)));
+    }
+    if most > 1 {
+        sentences.push(
+            "If two runs come to the same state, only one of them is followed and counted.".into(),
+        );
+    }
+    let params = scope.base();
+    if params.setup().is_random() {
+        sentences.push(format!(
+            "What depends on chance is as with seed {}, and no other is tried.",
+            params.seed
+        ));
+    }
+    sentences.join(" ")
+}
+
+/// How long faults of a kind last, or how far they go.
+fn extents(scope: &Scope, kind: FaultKind) -> Option<String> {
+    let (what, rules, longest) = (fault_names(kind).extent?, kind.rules(), exact(scope.longest()));
+    let either = |lengths: &[Duration]| {
+        let lengths: Vec<String> = lengths.iter().copied().map(exact).collect();
+        any_of(&lengths)
+    };
+    let never =
+        if rules.trials.contains(&Trial::Only(Extent::Forever)) { ", or never" } else { "" };
+    Some(match rules.trials.first()? {
+        Trial::AnyLength if rules.targets == [TargetKind::Message] => {
+            format!("{what} at any later step, at most {longest} late; no other message is late.")
+        }
+        Trial::AnyLength => {
+            format!("{what} at any later step, after {longest} at the latest{never}.")
+        }
+        Trial::Downtimes => format!("{what} for {}.", either(&scope.downs())),
+        Trial::ClockSteps => format!("{what} by {}.", either(&scope.jumps())),
+        Trial::Only(_) => format!("{what} until the run ends."),
+    })
+}
+
+/// When faults begin, in words. A late write begins when it is sent.
+fn begin(kinds: Kinds) -> Option<String> {
+    let delay = kinds.contains(FaultKind::Delay);
+    let each =
+        if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
+    let at_write = match kinds.contains(FaultKind::Pause) || kinds.contains(FaultKind::Crash) {
+        true => ". It can also strike a client just before its first write",
+        false => "",
+    };
+    let latest = instant(ranges::LATEST);
+    (kinds != Kinds::NONE.with(FaultKind::Delay, true))
+        .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
+}
+
+/// Several things to choose from: "1", "1 or 2", "1, 2 or 3".
+fn any_of(names: &[String]) -> String {
+    match names {
+        [most @ .., last] if !most.is_empty() => format!("{} or {last}", most.join(", ")),
+        _ => names.concat(),
+    }
+}
+
+fn obstacle(obstacle: Obstacle) -> &'static str {
+    match obstacle {
+        Obstacle::NoRoom => "the run has as many faults as it can have",
+        Obstacle::NoKind => "no kind of fault is chosen that this service can have",
+    }
+}
+
+/// The answer in a word, or a few.
+pub fn answer_word(answer: SearchAnswer) -> &'static str {
+    match answer {
+        SearchAnswer::Yes => "Yes",
+        SearchAnswer::No => "No",
+        SearchAnswer::Incomplete => "Incomplete",
+        SearchAnswer::NothingAdded => "Nothing is added",
+    }
+}
+
+/// How far a search goes, in one line. [`bounds_in_words`] has all of it.
+pub fn bounds_in_short(scope: &Scope) -> String {
+    let Bounds { max_faults, kinds, property } = scope.bounds();
+    let count = |count: usize, noun: &str| {
+        format!("{} {noun}{}", number(count), if count == 1 { "" } else { "s" })
+    };
+    format!(
+        "It tries at most {}, of {}, at any step, until {}.",
+        count(max_faults.into(), "fault"),
+        count(kinds.iter().count(), "kind"),
+        property_clause(property)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use locksim_analysis::search::Search;
+    use locksim_model::{Outcome, OutcomeClass, ServiceKind};
+    use locksim_params::{Query, faults};
+
+    use super::*;
+
+    fn told(link: &str, bounds: &str) -> SearchSummary {
+        let params = Query::parse(link).0.params.settled();
+        let bounds = Bounds::read(bounds).expect("these are bounds");
+        SearchSummary::new(&params, &bounds, &Search::new(&params, bounds).finish())
+    }
+
+    #[test]
+    fn a_run_that_goes_wrong_is_told_with_its_faults_and_can_be_opened() {
+        let told = told("renew=off", "overwritten:1:delay");
+        assert!(told.words.starts_with("A’s write is 5"), "{}", told.words);
+        assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
+        let bad = told.bad.expect("it goes wrong");
+        assert!(bad.query.contains("faults=delay:A-storage:write:"), "{}", bad.query);
+        assert_eq!(bad.class, OutcomeClass::Corrupted);
+    }
+
+    #[test]
+    fn what_was_looked_for_may_be_no_worse_than_a_risk() {
+        let link = "scenario=normal&storage=fencing";
+        let bad = told(link, "overlap:1").bad.expect("a pause is longer than a lease");
+        let params = Query::parse(&bad.query).0.params.settled();
+        assert_eq!(Outcome::of(params.setup()).class(), bad.class);
+        assert_eq!(bad.class, OutcomeClass::AtRisk);
+    }
+
+    #[test]
+    fn a_search_that_finds_nothing_says_in_how_many_runs_and_within_which_bounds() {
+        let told = told("storage=fencing", "overwritten:1:crash");
+        assert_eq!((told.answer, told.bad), (SearchAnswer::No, None));
+        assert!(told.words.starts_with("we tried "), "{}", told.words);
+        assert!(told.bounds.contains("crash"), "{}", told.bounds);
+        assert!(
+            told.asked.starts_with("etcd, the storage checks fencing tokens"),
+            "{}",
+            told.asked
+        );
+    }
+
+    #[test]
+    fn what_goes_wrong_without_another_fault_is_said_so() {
+        let told = told("service=redis&scenario=overrun", "overwritten:1:pause");
+        assert!(told.words.starts_with("as it is, without another fault"), "{}", told.words);
+    }
+
+    #[test]
+    fn what_goes_wrong_without_the_faults_of_a_scenario_is_not_called_the_run_as_it_is() {
+        let told = told("scenario=pause&lease=2&work=4&renew=off", "late:1:pause");
+        assert!(told.words.starts_with("without another fault, even without"), "{}", told.words);
+    }
+
+    #[test]
+    fn a_search_without_anything_to_add_is_not_told_as_if_nothing_could_go_wrong() {
+        let list = (0..16).map(|_| "pause:B:0:0.1").collect::<Vec<_>>().join(",");
+        let full = format!("scenario=custom&faults={list}");
+        for (link, bounds, why) in [
+            ("", "late:1:none", "no kind of fault is chosen that this service can have"),
+            ("", "late:1:jump", "no kind of fault is chosen that this service can have"),
+            (&full, "late:2", "the run has as many faults as it can have"),
+            (
+                "scenario=custom&faults=crash:A:0,crash:B:0",
+                "late:1:delay",
+                "no fault that is chosen can come in this run",
+            ),
+        ] {
+            let told = told(link, bounds);
+            assert_eq!(told.answer, SearchAnswer::NothingAdded, "{link}");
+            assert_eq!(told.words, format!("nothing was searched: {why}."));
+            assert_eq!((told.bounds, told.bad), (String::new(), None));
+        }
+    }
+
+    #[test]
+    fn without_another_fault_the_run_as_it_is_was_tried() {
+        for (link, words) in [
+            ("scenario=normal", "we tried only the run as it is"),
+            ("scenario=pause", "we tried only the run without the faults of its scenario"),
+        ] {
+            let told = told(link, "late:0");
+            assert_eq!(told.answer, SearchAnswer::No, "{link}");
+            assert!(told.words.starts_with(words), "{}", told.words);
+            assert!(told.bounds.starts_with("No fault is added to the run"), "{}", told.bounds);
+        }
+    }
+
+    #[test]
+    fn every_kind_of_fault_can_be_told() {
+        let params = Params { service: ServiceKind::Redlock, ..Params::default() };
+        let given = params.checked().expect("a possible run");
+        let list = "pause:A:write:2,crash:B:0.25,cut:A-service:1:3,cut:B-redis2:1,jump:redis3:2:6,\
+                    crash:redis1:2:0.1,delay:A-storage:write:4,failover:service:1,back:A:1:6,\
+                    split:A:1:10";
+        let told: Vec<String> =
+            faults::parse(list).0.iter().map(|fault| fault_told(fault, &given)).collect();
+        let wanted = [
+            "after A has decided to write, and before anything else, A freezes for 2 s",
+            "0.25 s into the run B crashes",
+            "1 s into the run A is cut off from Redlock for 3 s",
+            "1 s into the run B is cut off from redis 2 for good",
+            "2 s into the run the clock of redis 3 jumps ahead by 6 s",
+            "2 s into the run redis 1 forgets its keys, and is back after 0.1 s",
+            "A’s write is 4 s late",
+            "1 s into the run Redlock fails over",
+            "1 s into the run A’s clock is set back by 6 s",
+            "1 s into the run Redlock fails over while A stays with the old server for 10 s",
+        ];
+        assert_eq!(told, wanted);
+    }
+
+    #[test]
+    fn large_numbers_have_commas() {
+        assert_eq!(runs(1), "1 run");
+        assert_eq!(runs(999), "999 runs");
+        assert_eq!(runs(12_345), "12,345 runs");
+        assert_eq!(runs(1_000_000), "1,000,000 runs");
+    }
+}

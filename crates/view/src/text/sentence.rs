@@ -1,0 +1,254 @@
+//! The sentence above a picture. It names all that makes the run differ from a usual one, so it
+//! names every cause that a verdict can find.
+
+use locksim_analysis::Run;
+use locksim_model::{
+    ClientId, Extent, Fault, OutageForm, Setup, Start, Target, Time, WorkloadKind,
+};
+use locksim_params::schema::{DOWN, LAG, MARK, PAUSE};
+use locksim_params::{JobOfA, Params, Renewal, Scenario, changed_options};
+
+use super::faults::{Tense, fault_clause};
+use super::names::{keep_units, list, receiver_name, service_name};
+use super::phrases::{check, number, seconds};
+use super::settings::statement;
+
+/// What the clients do, and what kind of lock they take, for a reader who knows neither.
+pub fn premise(params: &Params) -> String {
+    let work = match params.workload {
+        WorkloadKind::Update => "Each client reads a file, adds a line, and saves it.",
+        WorkloadKind::Cron => "Each client has a timer, and one should send an e-mail.",
+        WorkloadKind::Leader => "One client leads and keeps writing, and others stand by.",
+    };
+    let lock = match (params.profile().has_lease(), params.profile().expires()) {
+        (false, _) => "a lock that lasts as long as its connection",
+        (true, false) => "a lock, and this one never ends by itself",
+        (true, true) => "a lease: a lock that ends by itself",
+    };
+    format!("{work} It first takes {lock}.")
+}
+
+/// What happens, as a part of the sentence.
+pub fn happens(scenario: Scenario, params: &Params) -> String {
+    match scenario {
+        Scenario::Normal => "nothing fails",
+        Scenario::Pause => "A freezes",
+        Scenario::CheckPause => "A looks at its lease, then freezes",
+        Scenario::Overrun => "A works",
+        Scenario::Delay => "A’s write is delayed",
+        Scenario::Crash => "A crashes",
+        Scenario::Partition => {
+            return format!("A is cut off from {}", service_name(params.service));
+        }
+        Scenario::ClockJump => "a clock jumps ahead",
+        Scenario::Failover => "the lock server fails",
+        Scenario::Outage => {
+            let does = match params.down {
+                OutageForm::Hang => "is down",
+                OutageForm::Refuse => "refuses requests",
+                OutageForm::Forget => "restarts, and is down",
+            };
+            return format!("{} {does}", service_name(params.service));
+        }
+        Scenario::Hang => "A hangs",
+        Scenario::Stop => "A is shut down",
+        Scenario::Revoke => "A’s lock is taken away",
+        Scenario::Late => "B’s timer is late",
+        Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
+        Scenario::Custom => return own_faults(params),
+    }
+    .into()
+}
+
+/// The faults of a custom run, as one clause.
+fn own_faults(params: &Params) -> String {
+    let setup = params.setup();
+    let others = setup.faults.iter().filter(|it| !is_out_of_reach(it));
+    let clauses =
+        reach(&setup).into_iter().chain(others.map(|it| fault_clause(it, &setup, Tense::Present)));
+    let clauses: Vec<String> = clauses.collect();
+    if clauses.is_empty() { "nothing fails".into() } else { keep_units(&list(&clauses)) }
+}
+
+/// Whether a fault keeps one server from A for the whole run.
+fn is_out_of_reach(fault: &Fault) -> bool {
+    matches!(fault.target, Target::Connection(ClientId::A, Some(_)))
+        && (fault.start, fault.extent) == (Start::At(Time::ZERO), Extent::Forever)
+}
+
+/// How many servers are left to A, if not all.
+fn reach(setup: &Setup) -> Option<String> {
+    let mut cut: Vec<_> =
+        setup.faults.iter().filter(|it| is_out_of_reach(it)).map(|it| it.target.server()).collect();
+    cut.sort_unstable();
+    cut.dedup();
+    let all = usize::from(setup.servers());
+    match all.saturating_sub(cut.len()) {
+        _ if cut.is_empty() => None,
+        0 => Some("A reaches no server".into()),
+        left => Some(format!("A reaches only {} of {} servers", number(left), number(all))),
+    }
+}
+
+/// Whether the words for a scenario are a list of faults, which can be too long for a control.
+fn is_list(scenario: Scenario, params: &Params) -> bool {
+    scenario == Scenario::Custom && !params.faults.is_empty() && !params.is_pause_work()
+}
+
+/// A scenario in the list of the sentence. [`after_scenario`] has the rest of its words.
+pub fn scenario_choice(scenario: Scenario, params: &Params) -> String {
+    if is_list(scenario, params) {
+        "this happens".into()
+    } else if scenario == Scenario::CheckPause {
+        // A list cannot wrap, and the whole words are too wide for a phone.
+        "A checks, then freezes".into()
+    } else {
+        happens(scenario, params)
+    }
+}
+
+/// The faults of a custom run, in words that follow the list of scenarios and its length.
+pub fn after_scenario(params: &Params) -> String {
+    match is_list(params.scenario, params) {
+        true => [": ", &own_faults(params)].concat(),
+        false => besides_work(params),
+    }
+}
+
+/// The faults of a custom run whose sentence begins with A's work. It follows the length.
+pub fn besides_work(params: &Params) -> String {
+    if params.scenario != Scenario::Custom || !params.is_pause_work() || params.faults.is_empty() {
+        return String::new();
+    }
+    let faults = own_faults(params);
+    [" and ", faults.strip_prefix("A ").unwrap_or(&faults)].concat()
+}
+
+/// The same after "A has a lease of 5 s", in few words.
+pub fn then(scenario: Scenario, params: &Params) -> String {
+    let then = match scenario {
+        Scenario::Normal => ", and does its work",
+        Scenario::Pause => ", and freezes",
+        Scenario::CheckPause => ". It looks at that, then freezes",
+        Scenario::Overrun => ", and works",
+        Scenario::Delay => ", but its write is delayed",
+        Scenario::Crash => ", and crashes",
+        Scenario::Partition => ", and is cut off",
+        Scenario::ClockJump => ", but a clock jumps",
+        Scenario::Failover => ", but the server fails",
+        Scenario::Outage => ", but the service is down",
+        Scenario::Hang => ", and hangs",
+        Scenario::Stop => ", and is shut down",
+        Scenario::Revoke => ", but its lock is taken away",
+        Scenario::Late => ", and B’s timer is late",
+        Scenario::Custom => return [", but ", &happens(scenario, params)].concat(),
+    };
+    then.into()
+}
+
+/// The word between what happens and its length, with spaces.
+pub fn before_length(params: &Params) -> &'static str {
+    if params.scenario == Scenario::Late { " by " } else { " for " }
+}
+
+/// What the clients do, unless it is one update. For a scheduled job, its period follows.
+pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
+    match workload {
+        WorkloadKind::Update => None,
+        WorkloadKind::Cron => Some("a job is due every "),
+        WorkloadKind::Leader => Some("one client leads"),
+    }
+}
+
+/// Whether what happens is a length of A’s that readers compare with the lease. Only then one
+/// sentence has both: "A freezes for 8 s on a lease of 5 s".
+pub fn is_on_lease(params: &Params) -> bool {
+    let is_of_others = matches!(params.scenario, Scenario::Outage | Scenario::Late);
+    params.profile().expires() && (PAUSE.matters)(params) && !is_of_others
+}
+
+/// The lease that the service grants, in brackets after a space, if it is not the one asked for.
+pub fn granted(params: &Params) -> String {
+    let (profile, service) = (params.profile(), service_name(params.service));
+    match !profile.has_lease() || profile.granted_lease == params.lease {
+        true => String::new(),
+        false => format!(" ({service} makes it {})", seconds(profile.granted_lease)),
+    }
+}
+
+/// All else that is not as usual: the options, and what the scenario brings. Each sentence begins
+/// with a space.
+pub fn circumstances(params: &Params) -> String {
+    let query = params.settled().into();
+    // The words for the scenario have the form of its outage.
+    let options = changed_options(params).filter(|key| **key != DOWN);
+    implied(&params.settled())
+        + &options
+            .map(|key| format!(" {}.", keep_units(&statement(key, &query))))
+            .collect::<String>()
+}
+
+/// What a scenario changes besides its fault, and what no control shows of A’s job.
+fn implied(params: &Params) -> String {
+    let (custom, setup) = (params.as_custom(), params.setup());
+    let must_renew = params.renewal() == Renewal::Off && params.has_renewals();
+    let job = match (custom.job, params.scenario == Scenario::Custom, must_renew) {
+        (JobOfA::Renews, false, true) => " A works for as long, and tries to renew.",
+        (JobOfA::Renews, false, false) => " A works for as long.",
+        (JobOfA::Renews, true, true) => " A renews its lease.",
+        (JobOfA::Checks, true, _) => " A looks at its lease before it writes.",
+        (JobOfA::Renews | JobOfA::Checks | JobOfA::Works | JobOfA::Same, ..) => "",
+    };
+    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at the write.".into());
+    let lag = (custom.lag != params.lag && (LAG.matters)(params))
+        .then(|| format!(" The replica is {} behind.", seconds(custom.lag)));
+    let reach =
+        reach(&setup).filter(|_| params.scenario != Scenario::Custom).map(|it| format!(" {it}."));
+    [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
+}
+
+/// A run in a few sentences, as they stand above its picture.
+pub fn sentence(run: &Run) -> String {
+    let params = &run.params;
+    if run.is_veiled {
+        return veiled_sentence(params);
+    }
+    let (service, what) = (service_name(params.service), happens(params.scenario, params));
+    let length = match (PAUSE.matters)(params) {
+        true => {
+            format!("{}{}{}", before_length(params), seconds(params.pause), besides_work(params))
+        }
+        false => String::new(),
+    };
+    let lease = match (params.profile().has_lease(), params.lease.finite().map(seconds)) {
+        (false, _) => String::new(),
+        (true, None) => ". The lock never expires".into(),
+        (true, Some(lease)) if is_on_lease(params) => format!(" on a lease of {lease}"),
+        (true, Some(lease)) => format!(". The lease is {lease}"),
+    };
+    let every = if params.workload.is_scheduled() { seconds(params.every) } else { String::new() };
+    let workload =
+        workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
+    let reads = (params.fence_reads && (MARK.matters)(params))
+        .then_some(" Clients send their token with reads too.");
+    format!(
+        "With {service}, {workload}{what}{length}{lease}{}. The {} {}.{}{}",
+        granted(params),
+        receiver_name(params.workload),
+        check(params.storage),
+        reads.unwrap_or_default(),
+        circumstances(params)
+    )
+}
+
+/// What A knows before it begins.
+fn veiled_sentence(params: &Params) -> String {
+    let lease = params.lease.finite().filter(|_| params.profile().has_lease());
+    format!(
+        "With {}, A asks for {}. The {} {}. You see only what A knows.",
+        service_name(params.service),
+        lease.map_or("the lock".into(), |it| format!("a lease of {}", seconds(it))),
+        receiver_name(params.workload),
+        check(params.storage)
+    )
+}
