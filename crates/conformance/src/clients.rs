@@ -316,13 +316,14 @@ impl Prediction {
             let library = if (seed / PHASES).is_multiple_of(2) {
                 setup.library
             } else {
-                setup.library.luckiest()
+                setup.library.best_case()
             };
             let shift = cycle * (seed % PHASES).into() / PHASES.into();
             Timeline::of_model(Params { seed, ..*params }, library, shift, seconds)
         });
         // The model takes the latest timer, and a real one can be on time.
-        let lateness = if params.has_renewals() { setup.library.lateness } else { Duration::ZERO };
+        let lateness =
+            if params.has_renewals() { setup.library.renewal_delay() } else { Duration::ZERO };
         Prediction {
             timelines: timelines.collect(),
             tolerance: tolerance(params.workload) + lateness,

@@ -46,8 +46,9 @@ pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Vers
 pub use outcome::{Ending, Guarantee, Outcome, RunEnd};
 pub use property::{Amount, OutcomeClass, Proof, Property};
 pub use protocol::{
-    AfterFailure, ClientRules, Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol,
-    RecordRules, ReleaseMode, RenewMode, SessionRules, Since,
+    ClientRules, Connection, ConnectionRules, Deadline, KeyClientRules, KeyRules, Polling,
+    Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, SessionClientRules, SessionRules,
+    Since,
 };
 pub use random::SLOWEST_SEED;
 pub use service::{

@@ -24,7 +24,7 @@ pub struct Setup {
     pub check: Check,
     /// How each client behaves.
     pub clients: Clients,
-    /// How their library differs from the textbook client of the service.
+    /// How their library deviates from the standard client of the service.
     pub library: ClientRules,
     /// The time between two renewals. `None`: as the usual library of the service does.
     pub interval: Option<Duration>,
@@ -161,9 +161,10 @@ impl Setup {
     pub fn renewal_interval(&self) -> Duration {
         let profile = self.profile();
         let validity = profile.granted_lease.saturating_sub(profile.drift_allowance());
-        let before_end = self.library.renews_before_end.map(|rest| validity.saturating_sub(rest));
+        let before_end =
+            self.library.keys().renewal_threshold.map(|rest| validity.saturating_sub(rest));
         let usual = || profile.interval.of(profile.granted_lease);
-        self.interval.or(before_end).unwrap_or_else(usual) + self.library.lateness
+        self.interval.or(before_end).unwrap_or_else(usual) + self.library.renewal_delay()
     }
 
     /// The deadline for a renewal, as set or as the usual library has it.
@@ -183,7 +184,7 @@ impl Setup {
         let poll = self.workload.period().unwrap_or(interval + RecordRules::jitter(interval));
         // One poll sees the last renewal late, and another one just misses the end of the lease.
         profile.release_delay
-            + self.library.takeover_delay
+            + self.library.sessions().takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
@@ -261,7 +262,7 @@ impl Setup {
             deadline: self.renewal_deadline().map(|deadline| {
                 // It always waits for the answer to its first try.
                 let least = deadline.min(self.renewal_timeout());
-                deadline.saturating_sub(self.library.gives_up_early).max(least)
+                deadline.saturating_sub(self.library.sessions().deadline_margin).max(least)
             }),
             request_timeout: RecordRules::request_timeout(
                 self.renewal_deadline().unwrap_or_default(),

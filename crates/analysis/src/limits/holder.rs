@@ -102,11 +102,12 @@ impl Holder {
         let may_miss_try = disruption.is_outage() && !lock.jitter.is_zero();
         let last_try = if may_miss_try { run.setup().renewal_timeout() } else { Duration::ZERO };
         let outlives_connection =
-            !(run.setup().library.suspends_leader && run.workload.keeps_lock());
+            !(run.setup().library.sessions().suspends_leadership && run.workload.keeps_lock());
         // In an outage, a holder may connect again several times, each after a random wait.
         let reconnect = match profile.protocol {
             Protocol::Sessions(rules) if disruption.is_outage() && outlives_connection => {
-                rules.connection.longest_reconnect() + run.setup().library.reconnect_delay
+                rules.connection.longest_reconnect()
+                    + run.setup().library.sessions().reconnect_delay
             }
             Protocol::Sessions(_)
             | Protocol::Keys(_)

@@ -94,7 +94,7 @@ fn has_careless_waiters(lock: &Params) -> bool {
     lock.release == ReleaseMode::Naive
         && lock.has_option(ServiceOption::Release)
         && lock.profile().has_values
-        && !lock.setup().library.leaves_key
+        && !lock.setup().library.keys().skips_cleanup
 }
 
 /// Whether one lease, or one deadline, has so many tries to renew that runs would be cut short. Trying

@@ -112,8 +112,9 @@ fn outage_forms(lock: &Params) -> &'static [OutageForm] {
 /// Whether a holder soon takes its lock for lost if requests are refused, whatever its settings.
 pub fn gives_up_when_refused(lock: &Params) -> bool {
     let has_deadline = lock.library.is_some_and(|it| it.params().deadline.is_some());
-    let is_suspended =
-        lock.workload.keeps_lock() && lock.setup().library.suspends_leader && !has_deadline;
+    let is_suspended = lock.workload.keeps_lock()
+        && lock.setup().library.sessions().suspends_leadership
+        && !has_deadline;
     is_suspended
         || matches!(lock.profile().protocol, Protocol::Sessions(rules) if rules.patience.is_some())
 }

@@ -93,7 +93,7 @@ impl Client {
             }
             Some(LockEvent::WaitFailed(why)) => {
                 context.emit(me, EventKind::GaveUp { why });
-                if self.protocol.options().library.queues_again {
+                if self.protocol.options().library.sessions().requeues_on_expiry {
                     self.start_over(context)
                 } else {
                     self.phase = Phase::Done
@@ -156,7 +156,7 @@ impl Client {
     /// Whether a doubt makes it stop leading, and wait in its place.
     fn stands_by(&self) -> bool {
         let LockOptions { library, until_cancelled, .. } = *self.protocol.options();
-        self.is_working() && library.suspends_leader && until_cancelled
+        self.is_working() && library.sessions().suspends_leadership && until_cancelled
     }
 
     /// Whether bad news can still stop it. A leader has more to write after a write.

@@ -1,9 +1,9 @@
 //! How clients and lock servers talk. A protocol knows neither the workload nor the storage.
 
 mod client;
+mod client_rules;
 mod connection;
 mod keys;
-mod library;
 mod options;
 mod record;
 mod rules;
@@ -11,7 +11,7 @@ mod server;
 mod sessions;
 
 pub use client::LockClient;
-pub use library::{AfterFailure, ClientRules};
+pub use client_rules::{ClientRules, KeyClientRules, RenewalRetry, SessionClientRules};
 pub use options::{LockEvent, LockOptions, answer_timeout};
 pub use rules::{
     Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,

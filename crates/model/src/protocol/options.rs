@@ -1,6 +1,6 @@
 //! What a program tells its lock library, and what it hears back.
 
-use super::library::ClientRules;
+use super::client_rules::ClientRules;
 use crate::context::Context;
 use crate::event::{GaveUp, Skip};
 use crate::event_queue::Timer;
@@ -31,7 +31,7 @@ pub struct LockOptions {
     pub request_timeout: Duration,
     /// The longest time that a message takes without a fault.
     pub longest_trip: Duration,
-    /// How its library differs from the textbook.
+    /// How its library deviates from the standard client.
     pub library: ClientRules,
 }
 

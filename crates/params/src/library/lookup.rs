@@ -88,7 +88,7 @@ impl Params {
     }
 
     pub(crate) fn client_rules(&self) -> ClientRules {
-        self.library().map_or(ClientRules::TEXTBOOK, |it| it.client)
+        self.library().map_or(ClientRules::Standard, |it| it.client)
     }
 
     /// The first rule of the library that these settings break. The model still runs them.

@@ -9,7 +9,7 @@ use crate::event::{EventKind, GaveUp};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::library::AfterFailure;
+use crate::protocol::client_rules::RenewalRetry;
 use crate::protocol::options::{
     LockEvent, LockOptions, RenewDeadline, answer_timeout, at_least_a_round_trip,
 };
@@ -60,11 +60,11 @@ pub struct KeyLock {
 impl KeyLock {
     /// The protocol of a client that has not asked yet.
     pub fn new(id: ClientId, rules: KeyRules, servers: u8, options: LockOptions) -> KeyLock {
-        let library = options.library;
+        let library = options.library.keys();
         let rules = KeyRules {
-            timeout: library.timeout.unwrap_or(rules.timeout),
-            insists: rules.insists && !library.leaves_key,
-            cleans_up: rules.cleans_up && !library.leaves_key,
+            timeout: library.request_timeout.unwrap_or(rules.timeout),
+            insists: rules.insists && !library.skips_cleanup,
+            cleans_up: rules.cleans_up && !library.skips_cleanup,
             ..rules
         };
         KeyLock {
@@ -126,9 +126,12 @@ impl KeyLock {
         match timer {
             Timer::Renew
                 if self.renew_at.is_some_and(|at| at < context.now)
-                    && !self.options.library.wake_delay.is_zero() =>
+                    && !self.options.library.keys().resume_delay.is_zero() =>
             {
-                self.schedule_renewal(context.now + self.options.library.wake_delay, context);
+                self.schedule_renewal(
+                    context.now + self.options.library.keys().resume_delay,
+                    context,
+                );
                 None
             }
             // A timer that fired during a pause is late, and counts all the same.
@@ -220,11 +223,11 @@ impl KeyLock {
                 Some(LockEvent::Lost { assumed: false })
             }
             Purpose::Renew => {
-                let wait = match self.options.library.after_failure {
-                    AfterFailure::Repeat => answer_timeout(self.options.longest_trip),
-                    AfterFailure::RepeatAfter(wait) => wait,
-                    AfterFailure::NextInterval(least) => least.max(self.options.interval),
-                    AfterFailure::Stop => return None,
+                let wait = match self.options.library.keys().renewal_retry {
+                    RenewalRetry::OnTimeout => answer_timeout(self.options.longest_trip),
+                    RenewalRetry::After(wait) => wait,
+                    RenewalRetry::NextInterval(least) => least.max(self.options.interval),
+                    RenewalRetry::Never => return None,
                 };
                 self.schedule_renewal(round.asked + wait, context);
                 None
@@ -240,7 +243,7 @@ impl KeyLock {
     /// The wait until its next try.
     fn draw_wait(&self, context: &mut Context) -> Duration {
         let Polling { retry, is_unlucky, .. } = self.rules.polling;
-        let (least, spread) = match self.options.library.retry_jitter {
+        let (least, spread) = match self.options.library.keys().retry_jitter {
             Some(jitter) => (retry.saturating_sub(jitter), retry.min(jitter) + jitter),
             None => (retry, retry / 4),
         };

@@ -181,7 +181,9 @@ impl SessionLock {
         if self.is_silent(context.now) {
             return self.disconnect(context);
         }
-        if self.options.library.is_deadline_final && self.deadline.has_passed(context.now) {
+        if self.options.library.sessions().ignores_late_replies
+            && self.deadline.has_passed(context.now)
+        {
             return self.on_timer(Timer::Deadline, context);
         }
         match message {
@@ -318,7 +320,9 @@ impl SessionLock {
     /// When it assumes that the session is lost.
     fn given_up_at(&self) -> Time {
         let usual = self.rules.given_up.after(self.alive_at, self.heard_at, self.options.lease);
-        let counts = |since: &Time| self.options.library.times_loss_from_doubt && *since < usual;
+        let counts = |since: &Time| {
+            self.options.library.sessions().times_expiry_from_disconnect && *since < usual
+        };
         self.doubt_since.filter(counts).map_or(usual, |since| since + self.options.lease)
     }
 
@@ -353,8 +357,9 @@ impl SessionLock {
             return None;
         };
         self.renew_at?;
-        let at =
-            context.now + self.options.library.reconnect_delay + context.random.up_to(reconnect);
+        let at = context.now
+            + self.options.library.sessions().reconnect_delay
+            + context.random.up_to(reconnect);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
         self.begin_to_doubt(context)
@@ -399,7 +404,7 @@ impl SessionLock {
 
     /// The client before it is gone.
     fn take_turn(&mut self, context: &mut Context) {
-        let delay = self.options.library.takeover_delay;
+        let delay = self.options.library.sessions().takeover_delay;
         if delay.is_zero() {
             return self.confirm(context);
         }

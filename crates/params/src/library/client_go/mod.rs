@@ -22,7 +22,7 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Kubernetes,
     defaults: "workload=leader&lease=15&interval=2&deadline=10&release=naive",
-    client: ClientRules::TEXTBOOK,
+    client: ClientRules::Standard,
     vigilance: Vigilance::Library,
     fields: &[
         Field::new("LeaseDuration", "lease", Unit::GoSeconds),

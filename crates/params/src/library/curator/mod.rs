@@ -5,7 +5,7 @@
 //! `handleStateChange`). The state LOST comes a whole session after SUSPENDED
 //! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
@@ -25,14 +25,14 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::ZooKeeper,
     defaults: "lease=60",
-    client: ClientRules {
-        lateness: Duration::from_millis(100),
+    client: ClientRules::Sessions(SessionClientRules {
+        renewal_delay: Duration::from_millis(100),
         reconnect_delay: Duration::from_secs(1),
-        suspends_leader: true,
-        times_loss_from_doubt: true,
-        queues_again: true,
-        ..ClientRules::TEXTBOOK
-    },
+        suspends_leadership: true,
+        times_expiry_from_disconnect: true,
+        requeues_on_expiry: true,
+        ..SessionClientRules::STANDARD
+    }),
     vigilance: Vigilance::Library,
     fields: &[
         Field::new("sessionTimeoutMs", "lease", Unit::Millis),

@@ -4,7 +4,7 @@
 //! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not look for its own key after
 //! its wait (`concurrency/election.go`), so the program does that.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
@@ -23,7 +23,10 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
     defaults: "lease=60",
-    client: ClientRules { lateness: Duration::from_millis(500), ..ClientRules::TEXTBOOK },
+    client: ClientRules::Sessions(SessionClientRules {
+        renewal_delay: Duration::from_millis(500),
+        ..SessionClientRules::STANDARD
+    }),
     vigilance: Vigilance::Library,
     fields: &[
         Field::new("WithTTL", "lease", Unit::WholeSeconds),

@@ -3,7 +3,7 @@
 //! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
 //! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use locksim_model::{ClientRules, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, KeyClientRules, ServiceKind, Vigilance};
 
 use super::{Field, Library, LibraryId, Note, Program, Remedy, Topic, Unit};
 
@@ -19,7 +19,7 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
     defaults: "workload=cron&lease=24h&release=naive",
-    client: ClientRules { leaves_key: true, ..ClientRules::TEXTBOOK },
+    client: ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD }),
     vigilance: Vigilance::None,
     fields: &[
         Field::new("withoutOverlapping", "lease", Unit::Minutes),

@@ -3,7 +3,7 @@
 //! `using` extends a lock `automaticExtensionThreshold` before its end. It counts the lock from its
 //! first try (`src/index.ts`), so the program makes each try a call of its own.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
@@ -23,14 +23,13 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
     defaults: "nodes=1&retry=200&tries=11",
-    client: ClientRules {
-        renews_before_end: Some(Duration::from_millis(500)),
-        lateness: Duration::from_millis(50),
+    client: ClientRules::Keys(KeyClientRules {
+        renewal_threshold: Some(Duration::from_millis(500)),
+        renewal_delay: Duration::from_millis(50),
         retry_jitter: Some(Duration::from_millis(100)),
-
-        timeout: Some(Duration::from_millis(500)),
-        ..ClientRules::TEXTBOOK
-    },
+        request_timeout: Some(Duration::from_millis(500)),
+        ..KeyClientRules::STANDARD
+    }),
     vigilance: Vigilance::Clock,
     fields: &[
         Field::new("duration", "lease", Unit::Millis),

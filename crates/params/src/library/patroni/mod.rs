@@ -7,7 +7,7 @@
 //! old primary's API (`ha.py`, `fetch_node_status`). Its rules are those of `config.py`,
 //! `_validate_and_adjust_timeouts`.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
@@ -28,14 +28,14 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
     defaults: "workload=leader&lease=30&interval=10&deadline=10&again=on",
-    client: ClientRules {
-        lateness: Duration::from_millis(100),
-        gives_up_early: Duration::from_millis(2_800),
-        is_deadline_final: true,
+    client: ClientRules::Sessions(SessionClientRules {
+        renewal_delay: Duration::from_millis(100),
+        deadline_margin: Duration::from_millis(2_800),
+        ignores_late_replies: true,
         takeover_delay: Duration::from_millis(2_200),
-        suspends_leader: true,
-        ..ClientRules::TEXTBOOK
-    },
+        suspends_leadership: true,
+        ..SessionClientRules::STANDARD
+    }),
     vigilance: Vigilance::Library,
     fields: &[
         Field::new("ttl", "lease", Unit::WholeSeconds),

@@ -3,7 +3,7 @@
 //! It asks again after exactly `sleep` (`lock.py`, `acquire`). The program renews from a thread of its
 //! own.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
@@ -22,12 +22,12 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
     defaults: "lease=none&retry=100",
-    client: ClientRules {
-        lateness: Duration::from_millis(100),
+    client: ClientRules::Keys(KeyClientRules {
+        renewal_delay: Duration::from_millis(100),
         retry_jitter: Some(Duration::ZERO),
-        leaves_key: true,
-        ..ClientRules::TEXTBOOK
-    },
+        skips_cleanup: true,
+        ..KeyClientRules::STANDARD
+    }),
     vigilance: Vigilance::Clock,
     fields: &[
         Field::new("timeout", "lease", Unit::Seconds),

@@ -4,7 +4,7 @@
 //! 2 s apart (`BaseConfig`). Then the watchdog waits for another third. The model counts only on that.
 //! After a freeze, a renewal can time out and be repeated up to a second later, as a real run shows.
 
-use locksim_model::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
@@ -24,12 +24,12 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
     defaults: "lease=30&renew=on",
-    client: ClientRules {
-        lateness: Duration::from_millis(200),
-        wake_delay: Duration::from_millis(1_100),
-        after_failure: AfterFailure::NextInterval(Duration::from_secs(2)),
-        ..ClientRules::TEXTBOOK
-    },
+    client: ClientRules::Keys(KeyClientRules {
+        renewal_delay: Duration::from_millis(200),
+        resume_delay: Duration::from_millis(1_100),
+        renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
+        ..KeyClientRules::STANDARD
+    }),
     vigilance: Vigilance::None,
     fields: &[
         Field::new(

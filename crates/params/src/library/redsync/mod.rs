@@ -4,7 +4,7 @@
 //! of its own, and repeats a failure after 0.5 s. After many failures, go-redis dials only once a
 //! second (`internal/pool`, `tryDial`).
 
-use locksim_model::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
@@ -21,13 +21,13 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
     defaults: "nodes=1&lease=8&retry=150&tries=32",
-    client: ClientRules {
-        lateness: Duration::from_millis(100),
+    client: ClientRules::Keys(KeyClientRules {
+        renewal_delay: Duration::from_millis(100),
         retry_jitter: Some(Duration::from_millis(100)),
-        after_failure: AfterFailure::RepeatAfter(Duration::from_millis(1_500)),
-        timeout: Some(Duration::from_millis(500)),
-        ..ClientRules::TEXTBOOK
-    },
+        renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
+        request_timeout: Some(Duration::from_millis(500)),
+        ..KeyClientRules::STANDARD
+    }),
     vigilance: Vigilance::Clock,
     fields: &[
         Field::new("WithExpiry", "lease", Unit::GoSeconds),

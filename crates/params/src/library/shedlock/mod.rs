@@ -3,7 +3,7 @@
 //! It defines the protocol, so `sim/service/shedlock.rs` has its timing. An exception ends the task that
 //! renews (`KeepAliveLockProvider`). Its rules are those of that class and of `LockConfiguration`.
 
-use locksim_model::{AfterFailure, ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
 
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
@@ -23,11 +23,11 @@ pub static LIBRARY: Library = Library {
     behaviour: BEHAVIOUR,
     service: ServiceKind::ShedLock,
     defaults: "workload=cron&lease=10m&every=1h",
-    client: ClientRules {
-        lateness: Duration::from_millis(100),
-        after_failure: AfterFailure::Stop,
-        ..ClientRules::TEXTBOOK
-    },
+    client: ClientRules::Keys(KeyClientRules {
+        renewal_delay: Duration::from_millis(100),
+        renewal_retry: RenewalRetry::Never,
+        ..KeyClientRules::STANDARD
+    }),
     vigilance: Vigilance::None,
     fields: &[
         Field::new("lockAtMostFor", "lease", Unit::Iso),
