@@ -110,7 +110,7 @@ fn at_renewal(run: Params, moment: Moment) -> Time {
 }
 
 fn of_remedy(library: &Library, remedy: &Remedy) -> [Case; 2] {
-    [("Without it", ""), ("With it", remedy.change)].map(|(title, change)| {
+    [("Without it", ""), ("With it", &remedy.change_query())].map(|(title, change)| {
         let params = library.id.with(&["latency=5", remedy.problem, change].join("&"));
         Case::printed(&format!("The remedy “{}”", remedy.name), title, params)
     })

@@ -12,6 +12,7 @@ mod inquiry;
 mod keyword;
 mod lengths;
 pub mod library;
+mod library_id;
 mod notice;
 mod options;
 mod params;

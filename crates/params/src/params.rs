@@ -11,7 +11,7 @@ use super::choices::{
     Shutdown, TokenSource,
 };
 use super::starts::Starts;
-use crate::library::LibraryId;
+use crate::library_id::LibraryId;
 
 /// What a link can set, each value on its own. A value that makes no difference now is kept, since
 /// it may after another choice. [`Params::setup`] makes a run of them.

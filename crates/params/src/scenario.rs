@@ -68,7 +68,7 @@ impl Params {
 
     /// The run that these parameters stand for. It [settles](Params::settled) them first.
     pub fn setup(&self) -> Setup {
-        let params = self.settled();
+        let params = self.settled().configured_by_library();
         let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =
             params;
         let release = Release { unlock: params.unlock, hold: params.hold };

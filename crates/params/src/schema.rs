@@ -16,9 +16,9 @@ use super::choices::{
     Shutdown, TokenSource,
 };
 use super::params::Params;
-use super::{Query, ThemeChoice, library, ranges};
+use super::{Query, ThemeChoice, ranges};
 use crate::Keyword;
-use crate::library::LibraryId;
+use crate::library_id::{self, LibraryId};
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
 pub(crate) const FENCING: &str = "fencing";
@@ -134,8 +134,8 @@ macro_rules! keys {
 keys! {
     EXERCISE "exercise": Kind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, the page opens the start of that exercise, or says that there is none.",
         always, view.exercise, number, small_number;
-    LIBRARY "library": Kind::Choice(&library::WORDS), "A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these.",
-        always, params.library, |it: Option<LibraryId>| Value::Word(it.map_or(library::NONE, LibraryId::word)),
+    LIBRARY "library": Kind::Choice(&library_id::WORDS), "A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these.",
+        always, params.library, |it: Option<LibraryId>| Value::Word(it.map_or(library_id::NONE, LibraryId::word)),
         |value: Value| value.word().map(LibraryId::from_word);
     SERVICE "service" as "Lock service": Kind::Choice(ServiceKind::WORDS), "The lock service.",
         always, params.service, word(ServiceKind::word), from_word(ServiceKind::from_word);

@@ -76,9 +76,7 @@ pub fn longest_within_wait(lock: Params, demand: Demand) -> Option<Params> {
         // The search needs one end: it is after the longest deadline, so it passes over those that are too short.
         let is_too_short = |it: Params| {
             it.broken_rule().is_some_and(|it| {
-                it.rule.key == schema::DEADLINE.name
-                    && it.value <= it.bound
-                    && it.bound < widest.lease
+                it.field.key == &schema::DEADLINE && it.value <= it.bound && it.bound < widest.lease
             })
         };
         let is_allowed =

@@ -205,8 +205,7 @@ impl CheckQuery {
         if self.lock.workload.repeats() && next.workloads().contains(&self.lock.workload) {
             next.lock.workload = self.lock.workload;
         }
-        // The leader of Patroni is the storage, so there is nothing behind it that could check.
-        if usual.library == Some(LibraryId::Patroni) {
+        if usual.library().is_some_and(|it| it.manages_storage) {
             next.needs.guards = self.needs.guards.or(Some(Resource::Work));
         }
         let mut query = Query::from(next.lock);

@@ -51,9 +51,7 @@ pub fn settings(lock: &Params) -> Vec<Setting> {
     let keys = lock_keys().filter(|key| (key.matters)(lock) && !apart.contains(&key.name));
     let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
     let fields = lock.library().map_or(&[][..], |it| it.fields);
-    all.sort_by_key(|it| {
-        fields.iter().position(|field| field.key == it.key.name).unwrap_or(usize::MAX)
-    });
+    all.sort_by_key(|it| fields.iter().position(|field| field.key == it.key).unwrap_or(usize::MAX));
     all
 }
 

@@ -1,7 +1,7 @@
 //! From a line of a log, or the name of a tool, to a lock and a symptom.
 
 use locksim_model::ServiceKind;
-use locksim_params::library::{Library, LibraryId, SymptomId};
+use locksim_params::library::{Library, SymptomId};
 use locksim_params::{Keyword, Params, Renewal};
 use locksim_view::Resource;
 use locksim_view::text::service_name;
@@ -10,15 +10,6 @@ use super::form::bare_name;
 use super::symptoms::symptom_words;
 use crate::adviser::Need;
 use crate::query::{CheckQuery, usual_lock};
-
-/// Other names by which people know a library.
-const ALIASES: [(&str, LibraryId); 5] = [
-    ("controller-runtime", LibraryId::ClientGo),
-    ("kubebuilder", LibraryId::ClientGo),
-    ("operator", LibraryId::ClientGo),
-    ("withoutOverlapping", LibraryId::Laravel),
-    ("LeaderLatch", LibraryId::Curator),
-];
 
 /// Tools that we have no entry for, and the service whose locks they take.
 const OTHER_TOOLS: [(&str, ServiceKind); 12] = [
@@ -139,14 +130,14 @@ pub fn look_up(text: &str) -> Option<Found> {
     }
     // The beginning of a name is enough, while somebody types it.
     let is_named = |name: &str| has(name) || words(name).starts_with(typed.trim_end());
-    let has_alias = |id| ALIASES.iter().any(|(alias, library)| *library == id && is_named(alias));
+    let has_alias = |library: &Library| library.aliases.iter().any(|alias| is_named(alias));
     let services: Vec<ServiceKind> = ServiceKind::ALL
         .iter()
         .copied()
         .filter(|&it| is_named(service_name(it)) || is_named(it.word()))
         .collect();
     let (own, of_service): (Vec<_>, Vec<_>) =
-        Library::all().partition(|it| is_named(it.id.word()) || has_alias(it.id));
+        Library::all().partition(|it| is_named(it.id.word()) || has_alias(it));
     let libraries =
         own.into_iter().chain(of_service.into_iter().filter(|it| services.contains(&it.service)));
     let named = libraries

@@ -92,7 +92,7 @@ fn of_storage(proposed: &CheckQuery) -> Step {
             versions().into(),
         ),
     };
-    let notes = proposed.lock.notes_on(Topic::Change(name::STORAGE));
+    let notes = proposed.lock.notes_on(Topic::Change(&schema::STORAGE));
     Step {
         title: title.into(),
         why: [why].into_iter().chain(notes).collect::<Vec<&str>>().join(" "),
@@ -155,7 +155,7 @@ fn of_settings(advice: &Advice, group: &[Setting], lock: &Params) -> Step {
         .collect();
     let numbers = (!numbers.is_empty()).then(|| format!("Set {}.", list(&numbers)));
     let others = group.iter().filter(|it| !is_number(it)).map(|it| remedy(it.key, lock) + ".");
-    let notes = group.iter().flat_map(|it| lock.notes_on(Topic::Change(it.key.name)));
+    let notes = group.iter().flat_map(|it| lock.notes_on(Topic::Change(it.key)));
     let reasons = group.iter().rev().filter_map(|it| reason(advice, it, lock));
     Step {
         title: others.chain(numbers).chain(defaults).collect::<Vec<String>>().join(" "),
@@ -186,7 +186,8 @@ pub fn length_name(key: &Key) -> Option<&'static str> {
 
 /// A change that is no number, in the library's words if it has some.
 fn remedy(key: &Key, lock: &Params) -> String {
-    let change = [key.name, "=", &key.kind.print((key.get)(&(*lock).into()))].concat();
+    let value = key.kind.print((key.get)(&(*lock).into()));
+    let change = [(key, value.as_str())];
     let own = lock.library().and_then(|it| it.remedies.iter().find(|it| it.change == change));
     own.map_or_else(|| capital(&action(key, lock)), |it| it.name.into())
 }
@@ -274,8 +275,8 @@ fn diff(group: &[Setting], now: &Params, lock: &Params) -> Option<Code> {
 /// A remedy of the library against outages that no run can show.
 fn beyond_the_model(advice: &Advice) -> Option<Step> {
     advice.row(Need::Outage).filter(|it| !it.now.is_met)?;
-    let (title, why) = advice.query.lock.notes_on(Topic::OutageRemedy).next()?.split_once(". ")?;
-    Some(Step { title: format!("{title}."), why: why.into(), code: Vec::new() })
+    let remedy = advice.query.lock.library()?.outage_remedy.as_ref()?;
+    Some(Step { title: remedy.action.into(), why: remedy.explanation.into(), code: Vec::new() })
 }
 
 /// New settings do not shorten the lock that a dead client has now.

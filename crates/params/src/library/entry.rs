@@ -1,9 +1,11 @@
 //! What an entry says about a library.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, ServiceKind, Vigilance};
 
-use super::LibraryId;
+use super::settings::SettingsMapping;
 use crate::keyword_enum;
+use crate::library_id::LibraryId;
+use crate::schema::Key;
 
 /// A library that takes locks.
 #[derive(Debug)]
@@ -12,6 +14,8 @@ pub struct Library {
     pub id: LibraryId,
     /// Its name on the page.
     pub name: &'static str,
+    /// Other names that users may search for, such as frameworks that are built on it.
+    pub aliases: &'static [&'static str],
     /// The version that the entry describes, and that its program pins.
     pub version: &'static str,
     /// The address of its source code.
@@ -20,23 +24,25 @@ pub struct Library {
     pub behaviour: &'static str,
     /// The service that it talks to.
     pub service: ServiceKind,
-    /// Its defaults, as keys of a link. Links rely on these.
-    pub defaults: &'static str,
+    /// The defaults, validation rules and effects of the library's own settings.
+    pub(super) settings: SettingsMapping,
     /// How it waits, renews and connects.
     pub client: ClientRules,
     /// Which bad news stops the work of its program, if that renews its lease.
     pub vigilance: Vigilance,
-    /// Its settings, under its own names.
+    /// How its settings are labeled, printed and entered.
     pub fields: &'static [Field],
-    /// What it demands of its settings.
-    pub rules: &'static [Rule],
     /// Whether it changes settings that break a rule, and does not refuse them.
     pub adjusts: bool,
+    /// Whether the lock holder is itself the storage, so that nothing downstream can check its writes.
+    pub manages_storage: bool,
     /// What it logs or throws when something goes wrong.
     pub messages: &'static [Message],
     /// What helps, in the order of its documentation. The check tries renewal and a longer lease in
     /// this order, and its advice for the first problem is run for real.
     pub remedies: &'static [Remedy],
+    /// A remedy for outages that the model cannot simulate.
+    pub outage_remedy: Option<ManualRemedy>,
     /// What the check adds to its answer.
     pub notes: &'static [Note],
 }
@@ -55,7 +61,7 @@ pub struct Field {
     /// What the library calls it.
     pub name: &'static str,
     /// The key of a link that it sets. In the program, `__LEASE__` stands for the field of `lease`.
-    pub key: &'static str,
+    pub key: &'static Key,
     /// How the library writes it.
     pub unit: Unit,
     /// In which runs the library uses it.
@@ -66,7 +72,7 @@ pub struct Field {
 
 impl Field {
     /// A setting that the library uses whenever its key matters.
-    pub(super) const fn new(name: &'static str, key: &'static str, unit: Unit) -> Field {
+    pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
         Field { name, key, unit, when: When::Always, marks: &[] }
     }
 
@@ -79,7 +85,7 @@ impl Field {
     }
 }
 
-/// In which runs a setting or a rule counts.
+/// In which runs a setting counts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum When {
     /// In all of them.
@@ -116,45 +122,6 @@ pub enum Unit {
     /// One of some values: each as a link writes it, and as the library does. The first one also
     /// stands for all values that are not listed.
     Choice(&'static [(&'static str, &'static str)]),
-}
-
-/// The lengths of a run that a rule can refer to.
-#[derive(Clone, Copy, Debug)]
-pub struct Lengths {
-    /// The lease that clients ask for.
-    pub lease: Duration,
-    /// The time between two renewals.
-    pub interval: Duration,
-    /// How long a holder tries to renew; zero if it has no deadline.
-    pub deadline: Duration,
-}
-
-/// A bound that a library puts on one of its settings.
-#[derive(Debug)]
-pub struct Rule {
-    /// The key of the setting.
-    pub key: &'static str,
-    /// On which side of the bound it has to be.
-    pub relation: Relation,
-    /// Works the bound out.
-    pub bound: fn(Lengths) -> Duration,
-    /// The bound in the library's words. Empty if it is a fixed length.
-    pub bound_name: &'static str,
-    /// In which runs it counts.
-    pub when: When,
-}
-
-/// How a setting has to compare with its bound.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Relation {
-    /// It has to be shorter.
-    Below,
-    /// It must not be longer.
-    AtMost,
-    /// It must not be shorter.
-    AtLeast,
-    /// It has to be longer.
-    Above,
 }
 
 /// Something that a library logs or throws. A recorded run has to show it.
@@ -206,14 +173,12 @@ pub struct Note {
 }
 
 /// A place in the answer of the check.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Topic {
     /// Beside the change of this key.
-    Change(&'static str),
+    Change(&'static Key),
     /// Beside the limit for outages.
     Outage,
-    /// A step of its own, if an outage costs the lock. Its first sentence says what to do.
-    OutageRemedy,
     /// At the field of the wait, in a few words.
     WaitField,
     /// Beside the wait after a crash.
@@ -233,8 +198,25 @@ pub struct Remedy {
     pub name: &'static str,
     /// Keys of a link with short lengths, in which something goes wrong.
     pub problem: &'static str,
-    /// The keys that mend it.
-    pub change: &'static str,
+    /// The keys that fix the problem, with their values as written in a URL.
+    pub change: &'static [(&'static Key, &'static str)],
+}
+
+impl Remedy {
+    /// Returns the change as a URL query, such as `lease=18&deadline=15`.
+    pub fn change_query(&self) -> String {
+        let pairs = self.change.iter().map(|(key, value)| [key.name, "=", value].concat());
+        pairs.collect::<Vec<String>>().join("&")
+    }
+}
+
+/// A remedy that the checker recommends without a run to verify it.
+#[derive(Debug)]
+pub struct ManualRemedy {
+    /// What to do, in one sentence.
+    pub action: &'static str,
+    /// What the action achieves, and its limits.
+    pub explanation: &'static str,
 }
 
 /// A small real program. The page prints parts of it, and the harness runs it.

@@ -1,9 +1,9 @@
 //! Prints and reads one setting of a library, in that library's unit.
 
-use locksim_model::Duration;
+use locksim_model::{Duration, ZooKeeper};
 
-use crate::library::{Field, Unit};
-use crate::{KEYS, Key, Params, Query, Value, parse_seconds};
+use crate::library::{Field, Unit, When};
+use crate::{Params, Query, Renewal, Value, parse_seconds};
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -32,33 +32,52 @@ impl Unit {
     }
 }
 
-impl Field {
-    fn schema_key(&self) -> Option<&'static Key> {
-        KEYS.iter().copied().find(|key| key.name == self.key)
+impl When {
+    fn holds(self, params: &Params) -> bool {
+        match self {
+            When::Always => true,
+            When::Renewing => params.renews(),
+            When::NotRenewing => !params.renews(),
+            When::Leading => params.workload.keeps_lock(),
+            When::NotLeading => !params.workload.keeps_lock(),
+        }
     }
+}
 
+impl Params {
+    /// Returns these parameters with each `auto` replaced by its value, as a library needs it.
+    pub(super) fn spelled_out(&self) -> Params {
+        let profile = self.profile();
+        Params {
+            interval: self.interval.or(Some(profile.interval.of(profile.granted_lease))),
+            deadline: self.deadline.or(profile.deadline),
+            renew: if self.renews() { Renewal::On } else { Renewal::Off },
+            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MOST_TICKS)),
+            ..*self
+        }
+    }
+}
+
+impl Field {
     /// Whether the library uses it in a run.
     pub fn applies(&self, params: &Params) -> bool {
-        self.when.holds(params) && self.schema_key().is_some_and(|key| (key.matters)(params))
+        self.when.holds(params) && (self.key.matters)(params)
     }
 
-    pub(super) fn value(&self, params: &Params) -> Option<Value> {
-        Some((self.schema_key()?.get)(&params.spelled_out().into()))
+    fn value(&self, params: &Params) -> Value {
+        (self.key.get)(&params.spelled_out().into())
     }
 
     /// Whether its value in a run is a number that the library can be given.
     pub(super) fn has_number(&self, params: &Params) -> bool {
-        self.value(params).is_some_and(|value| {
-            let fits = |length: Duration| length.round_up(self.unit.resolution()) == length;
-            value.number().is_some() || value.length().is_some_and(fits)
-        })
+        let value = self.value(params);
+        let fits = |length: Duration| length.round_up(self.unit.resolution()) == length;
+        value.number().is_some() || value.length().is_some_and(fits)
     }
 
     /// Its value in a run, as the library writes it.
     pub fn print(&self, params: &Params) -> String {
-        let Some((key, value)) = self.schema_key().zip(self.value(params)) else {
-            return String::new();
-        };
+        let (key, value) = (self.key, self.value(params));
         match (self.unit, value) {
             (Unit::Choice(all), _) => {
                 let chosen = all.iter().find(|(word, _)| *word == key.kind.print(value));
@@ -76,7 +95,7 @@ impl Field {
     /// Its value in a run, as an expression in code.
     pub(super) fn expression(&self, params: &Params) -> String {
         let value = self.print(params);
-        match (self.unit, self.value(params).and_then(Value::length)) {
+        match (self.unit, self.value(params).length()) {
             // Go does not multiply a duration by a fraction.
             (Unit::GoSeconds, Some(length)) if value.contains('.') => {
                 format!("{} * time.Millisecond", length.as_millis())
@@ -115,7 +134,7 @@ impl Field {
     ///
     /// Names the field, the text, and what is allowed.
     pub fn enter(&self, text: &str, params: &Params) -> Result<Params, String> {
-        let key = self.schema_key().ok_or(self.name)?;
+        let key = self.key;
         let with = |value: Value| {
             let mut query = Query::from(*params);
             (key.set)(&mut query, value);

@@ -1,26 +1,19 @@
 //! Reads the entry of a library: its defaults, its client and its rules.
 
-use locksim_model::{ClientRules, Duration, ZooKeeper};
+use locksim_model::{ClientRules, Duration};
 
-use crate::library::{Field, Lengths, Library, LibraryId, Relation, Rule, Topic, When};
-use crate::{Key, Keyword, Params, Query, Renewal, schema};
-
-/// The value of the key `library` for a bare service.
-pub(crate) const NONE: &str = "none";
-
-/// The values of the key `library`.
-pub(crate) static WORDS: [&str; LibraryId::WORDS.len() + 1] = {
-    let mut words = [NONE; LibraryId::WORDS.len() + 1];
-    words.split_at_mut(1).1.copy_from_slice(LibraryId::WORDS);
-    words
-};
+use super::settings::Rule;
+use super::{Field, Library, LibraryId, Relation, Topic};
+use crate::{Key, Keyword, Params, Query, schema};
 
 impl LibraryId {
     /// The run with this library and its defaults.
     pub fn params(self) -> Params {
-        let Library { service, defaults, .. } = self.entry();
-        let link = ["service=", service.word(), "&", defaults].concat();
-        Params { library: Some(self), ..Query::parse(&link).0.params }
+        let library = self.entry();
+        let mut params =
+            Params { library: Some(self), service: library.service, ..Params::default() };
+        (library.settings.apply_defaults)(&mut params);
+        params
     }
 
     /// The same, with some keys of a link on top.
@@ -32,26 +25,16 @@ impl LibraryId {
 impl Library {
     /// Its field for a key in a run, if it has one.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
-        self.fields.iter().find(|field| field.key == key.name && field.applies(params))
+        self.fields.iter().find(|field| field.key == key && field.applies(params))
     }
 
     /// Whether its documentation suggests renewal before a longer lease.
     pub fn prefers_renewal(&self) -> bool {
-        let place = |key: &Key| self.remedies.iter().position(|it| it.change.starts_with(key.name));
+        let place = |key: &Key| {
+            self.remedies.iter().position(|it| it.change.iter().any(|(changed, _)| *changed == key))
+        };
         let lease = place(&schema::LEASE);
         place(&schema::RENEW).is_some_and(|renewal| lease.is_none_or(|it| renewal < it))
-    }
-}
-
-impl When {
-    pub(super) fn holds(self, params: &Params) -> bool {
-        match self {
-            When::Always => true,
-            When::Renewing => params.renewal() != Renewal::Off,
-            When::NotRenewing => params.renewal() == Renewal::Off,
-            When::Leading => params.workload.keeps_lock(),
-            When::NotLeading => !params.workload.keeps_lock(),
-        }
     }
 }
 
@@ -62,12 +45,14 @@ pub struct BrokenRule {
     pub library: &'static Library,
     /// The setting that breaks it.
     pub field: &'static Field,
-    /// What it demands.
-    pub rule: &'static Rule,
+    /// How the value must compare with the bound.
+    pub relation: Relation,
     /// The value of the setting.
     pub value: Duration,
     /// The value of the rule's bound.
     pub bound: Duration,
+    /// The bound in the library's terms, unless it is a constant.
+    pub bound_name: Option<&'static str>,
 }
 
 impl Params {
@@ -87,6 +72,15 @@ impl Params {
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
     }
 
+    /// Returns these parameters with the lease, the renewal and the service options that the
+    /// library derives from its own settings.
+    pub(crate) fn configured_by_library(mut self) -> Params {
+        if let Some(library) = self.library() {
+            (library.settings.configure)(&mut self);
+        }
+        self
+    }
+
     pub(crate) fn client_rules(&self) -> ClientRules {
         self.library().map_or(ClientRules::Standard, |it| it.client)
     }
@@ -97,34 +91,12 @@ impl Params {
     pub fn broken_rule(&self) -> Option<BrokenRule> {
         let mut candidates = Library::all().filter(|it| it.service == self.service);
         let only = candidates.next().filter(|_| candidates.next().is_none());
-        let (library, params) = (self.library().or(only)?, self.spelled_out());
-        let lengths = Lengths {
-            lease: params.lease,
-            interval: params.interval.unwrap_or_default(),
-            deadline: params.deadline.unwrap_or_default(),
-        };
-        library.rules.iter().filter(|rule| rule.when.holds(self)).find_map(|rule| {
-            let field = library.fields.iter().find(|it| it.key == rule.key && it.applies(self))?;
-            let (value, bound) = (field.value(self)?.length()?, (rule.bound)(lengths));
-            let holds = match rule.relation {
-                Relation::Below => value < bound,
-                Relation::AtMost => value <= bound,
-                Relation::AtLeast => value >= bound,
-                Relation::Above => value > bound,
-            };
-            (!holds).then_some(BrokenRule { library, field, rule, value, bound })
+        let library = self.library().or(only)?;
+        (library.settings.rules)(&self.spelled_out()).into_iter().find_map(|rule| {
+            let Rule { key, value, relation, bound, bound_name } = rule;
+            let value = value.filter(|&value| !relation.holds(value, bound))?;
+            let field = library.field(key, self)?;
+            Some(BrokenRule { library, field, relation, value, bound, bound_name })
         })
-    }
-
-    /// The same run with a length in the place of each `auto`, which no library knows.
-    pub(super) fn spelled_out(&self) -> Params {
-        let profile = self.profile();
-        Params {
-            interval: Some(self.interval_for(profile.granted_lease)),
-            deadline: self.deadline.or(profile.deadline),
-            renew: if self.renewal() == Renewal::Off { Renewal::Off } else { Renewal::On },
-            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MOST_TICKS)),
-            ..*self
-        }
     }
 }

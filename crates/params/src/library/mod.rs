@@ -1,71 +1,112 @@
-//! Client libraries, as data. Each has a folder with its entry and its program.
+//! The catalog of client libraries. Each has a folder with its settings, its spec and its example
+//! client.
 //!
-//! An entry is written in the keys of links. `link` reads it: the defaults and the client of a run
-//! follow from it, and so does the code that the page prints.
+//! A library's `Settings` type holds its values under the library's own names, and determines the
+//! defaults, the validation and the lock configuration of a run with that library. Its [`Library`]
+//! spec adds the behavior that cannot be configured, and the texts that the checker shows.
 
 mod entry;
 mod field;
 mod lookup;
+mod settings;
 mod snippet;
 
+mod client_go;
+mod curator;
+mod etcd;
+mod laravel;
+mod node_redlock;
+mod patroni;
+mod redis_py;
+mod redisson;
+mod redsync;
+mod shedlock;
+
 pub use entry::{
-    Field, Language, Lengths, Library, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
-    Topic, Unit, Usage, When,
+    Field, Language, Library, ManualRemedy, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
+    Usage, When,
 };
 pub use lookup::BrokenRule;
-pub(crate) use lookup::{NONE, WORDS};
+pub use settings::Relation;
 pub use snippet::Snippet;
 
-use crate::keyword_enum;
+use crate::Keyword;
+pub use crate::library_id::LibraryId;
 
-/// Makes the modules, the words in links, and the lookup from one list.
-macro_rules! libraries {
-    ($($id:ident = $word:literal in $folder:ident,)+) => {
-        $(mod $folder;)+
-
-        keyword_enum! {
-            /// A library that takes locks.
-            LibraryId { $(#[doc = $word] $id = $word,)+ }
+impl LibraryId {
+    /// Returns the library's spec.
+    pub fn entry(self) -> &'static Library {
+        match self {
+            LibraryId::ClientGo => &client_go::LIBRARY,
+            LibraryId::Etcd => &etcd::LIBRARY,
+            LibraryId::Patroni => &patroni::LIBRARY,
+            LibraryId::ShedLock => &shedlock::LIBRARY,
+            LibraryId::Redisson => &redisson::LIBRARY,
+            LibraryId::RedisPy => &redis_py::LIBRARY,
+            LibraryId::NodeRedlock => &node_redlock::LIBRARY,
+            LibraryId::Redsync => &redsync::LIBRARY,
+            LibraryId::Laravel => &laravel::LIBRARY,
+            LibraryId::Curator => &curator::LIBRARY,
         }
+    }
 
-        impl LibraryId {
-            /// All that is known of it.
-            pub fn entry(self) -> &'static Library {
-                match self { $(LibraryId::$id => &$folder::LIBRARY,)+ }
-            }
-
-            /// The name of its folder in `src/library`.
-            pub fn folder(self) -> &'static str {
-                match self { $(LibraryId::$id => stringify!($folder),)+ }
-            }
-        }
-
-        impl Library {
-            /// `None` if it was never run. It is no field, so that a page that only runs the
-            /// library's client does not download its source.
-            pub fn program(&self) -> Option<&'static Program> {
-                match self.id { $(LibraryId::$id => $folder::PROGRAM.as_ref(),)+ }
-            }
-        }
-    };
-}
-
-libraries! {
-    ClientGo = "client-go" in client_go,
-    Etcd = "etcd" in etcd,
-    Patroni = "patroni" in patroni,
-    ShedLock = "shedlock" in shedlock,
-    Redisson = "redisson" in redisson,
-    RedisPy = "redis-py" in redis_py,
-    NodeRedlock = "node-redlock" in node_redlock,
-    Redsync = "redsync" in redsync,
-    Laravel = "laravel" in laravel,
-    Curator = "curator" in curator,
+    /// Returns the name of the library's folder in `crates/params/src/library`.
+    pub fn folder(self) -> String {
+        self.word().replace('-', "_")
+    }
 }
 
 impl Library {
-    /// All libraries, in the order in which they are offered.
+    /// Returns all libraries, in the order in which the UI lists them.
     pub fn all() -> impl Iterator<Item = &'static Library> {
         LibraryId::ALL.iter().map(|id| id.entry())
+    }
+
+    /// Returns the example client, or `None` if the library was never run. This is not a field, so
+    /// that a page that only simulates the library does not download the example's source.
+    pub fn program(&self) -> Option<&'static Program> {
+        match self.id {
+            LibraryId::ClientGo => Some(&client_go::PROGRAM),
+            LibraryId::Etcd => Some(&etcd::PROGRAM),
+            LibraryId::Patroni => Some(&patroni::PROGRAM),
+            LibraryId::ShedLock => Some(&shedlock::PROGRAM),
+            LibraryId::Redisson => Some(&redisson::PROGRAM),
+            LibraryId::RedisPy => Some(&redis_py::PROGRAM),
+            LibraryId::NodeRedlock => Some(&node_redlock::PROGRAM),
+            LibraryId::Redsync => Some(&redsync::PROGRAM),
+            LibraryId::Laravel => None,
+            LibraryId::Curator => Some(&curator::PROGRAM),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use locksim_model::{ClientRules, Protocol};
+
+    use super::*;
+
+    #[test]
+    fn client_rules_match_the_protocol_of_the_service() {
+        for library in Library::all() {
+            let pair = (library.client, library.id.params().profile().protocol);
+            let is_match = matches!(
+                pair,
+                (ClientRules::Standard, _)
+                    | (ClientRules::Sessions(_), Protocol::Sessions(_))
+                    | (ClientRules::Keys(_), Protocol::Keys(_))
+            );
+            assert!(is_match, "{}", library.name);
+        }
+    }
+
+    #[test]
+    fn settings_survive_a_round_trip_through_the_parameters() {
+        for library in Library::all() {
+            for query in ["", "lease=7&renew=off&tries=1", "renew=work&deadline=auto&hold=2"] {
+                let params = library.id.with(query);
+                assert_eq!(params.configured_by_library(), params, "{}: {query}", library.name);
+            }
+        }
     }
 }

@@ -110,7 +110,7 @@ impl Library {
         match self.field(key, one) {
             _ if key == &schema::RENEW => one.renewal() == other.renewal(),
             Some(field) if matches!(field.unit, Unit::Choice(_)) => is_same(&|it| field.print(it)),
-            Some(field) if template.contains(&placeholder(key.name)) && field.has_number(other) => {
+            Some(field) if template.contains(&placeholder(key)) && field.has_number(other) => {
                 field.has_number(one)
             }
             Some(_) | None => {
@@ -120,8 +120,8 @@ impl Library {
     }
 }
 
-fn placeholder(key: &str) -> String {
-    format!("__{}__", key.to_ascii_uppercase())
+fn placeholder(key: &Key) -> String {
+    format!("__{}__", key.name.to_ascii_uppercase())
 }
 
 /// The regions of a program that have a name, without their common indent.

@@ -46,21 +46,21 @@ pub fn printed(params: &Params) -> Option<Printed> {
 
 /// Why the library would not accept these settings, if it would not.
 pub fn why_refused(params: &Params) -> Option<String> {
-    let BrokenRule { library, field, rule, value, bound } = params.broken_rule()?;
-    let relation = match rule.relation {
+    let BrokenRule { library, field, relation, value, bound, bound_name } = params.broken_rule()?;
+    let relation = match relation {
         Relation::Below => "must be below",
         Relation::AtMost => "must not be above",
         Relation::AtLeast => "must be at least",
         Relation::Above => "must be above",
     };
-    let bound = match rule.bound_name {
-        "" => exact(bound),
-        name => format!("{name}, {}", exact(bound)),
+    let bound = match bound_name {
+        None => exact(bound),
+        Some(name) => format!("{name}, {}", exact(bound)),
     };
     let verb = if library.adjusts { "adjusts its settings with" } else { "refuses" };
     Some(format!(
         "{} {verb} {}={value}: {} {relation} {bound}.",
-        library.name, rule.key, field.name
+        library.name, field.key.name, field.name
     ))
 }
 

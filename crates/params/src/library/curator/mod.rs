@@ -7,10 +7,43 @@
 
 use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
 
+use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
     Usage,
 };
+use crate::Params;
+use crate::schema::{LEASE, MAX_SESSION, TICK};
+
+/// The client's session timeout, and the settings in `zoo.cfg` that limit it.
+struct Settings {
+    session_timeout: Duration,
+    /// `None` means 20 ticks.
+    max_session_timeout: Option<Duration>,
+    tick_time: Duration,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings {
+        session_timeout: Duration::from_secs(60),
+        max_session_timeout: None,
+        tick_time: Duration::from_secs(2),
+    };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings {
+            session_timeout: params.lease,
+            max_session_timeout: params.max_session,
+            tick_time: params.tick,
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.session_timeout;
+        params.max_session = self.max_session_timeout;
+        params.tick = self.tick_time;
+    }
+}
 
 const BEHAVIOUR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
     ticks. isAcquiredInThisProcess() stays true after the session has expired, so listen for the \
@@ -20,11 +53,12 @@ const BEHAVIOUR: &str = "The server cuts the session to maxSessionTimeout, by de
 pub static LIBRARY: Library = Library {
     id: LibraryId::Curator,
     name: "Curator",
+    aliases: &["LeaderLatch"],
     version: "5.9.0",
     source: "https://github.com/apache/curator",
     behaviour: BEHAVIOUR,
     service: ServiceKind::ZooKeeper,
-    defaults: "lease=60",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Sessions(SessionClientRules {
         renewal_delay: Duration::from_millis(100),
         reconnect_delay: Duration::from_secs(1),
@@ -35,12 +69,12 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::Library,
     fields: &[
-        Field::new("sessionTimeoutMs", "lease", Unit::Millis),
-        Field::new("maxSessionTimeout", "maxsession", Unit::Millis),
-        Field::new("tickTime", "tick", Unit::Millis),
+        Field::new("sessionTimeoutMs", &LEASE, Unit::Millis),
+        Field::new("maxSessionTimeout", &MAX_SESSION, Unit::Millis),
+        Field::new("tickTime", &TICK, Unit::Millis),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[
         Message {
             text: "Session timeout has elapsed while SUSPENDED",
@@ -52,22 +86,23 @@ pub static LIBRARY: Library = Library {
         Remedy {
             name: "Raise sessionTimeoutMs",
             problem: "lease=4&work=3&scenario=custom&faults=pause:A:0.5:7",
-            change: "lease=16",
+            change: &[(&LEASE, "16")],
         },
         Remedy {
             name: "Raise maxSessionTimeout",
             problem: "lease=16&tick=0.2&work=3&scenario=custom&faults=pause:A:0.5:7",
-            change: "maxsession=16",
+            change: &[(&MAX_SESSION, "16")],
         },
     ],
+    outage_remedy: None,
     notes: &[Note {
-        topic: Topic::Change("maxsession"),
+        topic: Topic::Change(&MAX_SESSION),
         text: "Set maxSessionTimeout in zoo.cfg on every server, and restart them. \
                 Otherwise they cut the session short.",
     }],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Java,
     file: "Main.java",
     text: include_str!("Main.java"),
@@ -75,4 +110,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         Usage { name: "mutex", title: "InterProcessMutex", link: "lease=9" },
         Usage { name: "leader", title: "LeaderLatch", link: "workload=leader&lease=9" },
     ],
-});
+};

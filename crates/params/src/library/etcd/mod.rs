@@ -6,9 +6,32 @@
 
 use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
 
+use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
+use crate::Params;
+use crate::schema::{LEASE, RECHECK};
+
+/// The session options, and how the application campaigns.
+struct Settings {
+    ttl: Duration,
+    /// Whether a waiter checks that its key still exists, as `Proclaim` does after `Campaign`.
+    checks_own_key: bool,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings { ttl: Duration::from_secs(60), checks_own_key: true };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings { ttl: params.lease, checks_own_key: params.recheck }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.ttl;
+        params.recheck = self.checks_own_key;
+    }
+}
 
 const BEHAVIOUR: &str = "A session renews its lease after each third, up to 0.5 s late. \
     Session.Done() can come a second after the next client has the lock. Mutex.Lock checks its own \
@@ -18,27 +41,28 @@ const BEHAVIOUR: &str = "A session renews its lease after each third, up to 0.5 
 pub static LIBRARY: Library = Library {
     id: LibraryId::Etcd,
     name: "etcd’s Go client",
+    aliases: &[],
     version: "3.7.4",
     source: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
-    defaults: "lease=60",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Sessions(SessionClientRules {
         renewal_delay: Duration::from_millis(500),
         ..SessionClientRules::STANDARD
     }),
     vigilance: Vigilance::Library,
     fields: &[
-        Field::new("WithTTL", "lease", Unit::WholeSeconds),
+        Field::new("WithTTL", &LEASE, Unit::WholeSeconds),
         Field::new(
             "Campaign",
-            "recheck",
+            &RECHECK,
             Unit::Choice(&[("on", "followed by Proclaim"), ("off", "alone")]),
         )
         .only(When::Leading),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[Message {
         text: "etcdserver: requested lease not found",
         symptom: SymptomId::SessionExpired,
@@ -46,12 +70,13 @@ pub static LIBRARY: Library = Library {
     remedies: &[Remedy {
         name: "Raise the TTL",
         problem: "lease=5&work=3&scenario=custom&faults=pause:A:1:7",
-        change: "lease=15",
+        change: &[(&LEASE, "15")],
     }],
+    outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Go,
     file: "main.go",
     text: include_str!("main.go"),
@@ -59,4 +84,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         Usage { name: "mutex", title: "A mutex", link: "lease=5" },
         Usage { name: "election", title: "An election", link: "workload=leader&lease=5" },
     ],
-});
+};

@@ -3,9 +3,40 @@
 //! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
 //! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use locksim_model::{ClientRules, KeyClientRules, ServiceKind, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, ReleaseMode, ServiceKind, Vigilance, WorkloadKind,
+};
 
-use super::{Field, Library, LibraryId, Note, Program, Remedy, Topic, Unit};
+use super::settings::{LibrarySettings, SettingsMapping};
+use super::{Field, Library, LibraryId, Note, Remedy, Topic, Unit};
+use crate::Params;
+use crate::schema::{LEASE, ONCE};
+
+/// The locking options of a scheduled task.
+struct Settings {
+    /// The argument of `withoutOverlapping()`, which is a duration despite its name.
+    expires_at: Duration,
+    on_one_server: bool,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings =
+        Settings { expires_at: Duration::from_secs(24 * 3_600), on_one_server: false };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings { expires_at: params.lease, on_one_server: params.once }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.expires_at;
+        params.once = self.on_one_server;
+    }
+
+    fn apply_usage_defaults(params: &mut Params) {
+        params.workload = WorkloadKind::Cron;
+        params.release = ReleaseMode::Naive;
+    }
+}
 
 const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
     renews it. A task that ends frees the lock, whoever has it. schedule:clear-cache frees it too. \
@@ -14,36 +45,42 @@ const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists
 pub static LIBRARY: Library = Library {
     id: LibraryId::Laravel,
     name: "Laravel",
+    aliases: &["withoutOverlapping"],
     version: "13",
     source: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    defaults: "workload=cron&lease=24h&release=naive",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD }),
     vigilance: Vigilance::None,
     fields: &[
-        Field::new("withoutOverlapping", "lease", Unit::Minutes),
-        Field::new("onOneServer()", "once", Unit::Choice(&[("off", "no"), ("on", "yes")])),
+        Field::new("withoutOverlapping", &LEASE, Unit::Minutes),
+        Field::new("onOneServer()", &ONCE, Unit::Choice(&[("off", "no"), ("on", "yes")])),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[],
     remedies: &[
-        Remedy { name: "Call onOneServer()", problem: "scenario=late&pause=2", change: "once=on" },
+        Remedy {
+            name: "Call onOneServer()",
+            problem: "scenario=late&pause=2",
+            change: &[(&ONCE, "on")],
+        },
         Remedy {
             name: "Shorten withoutOverlapping",
             problem: "scenario=crash&every=10m",
-            change: "lease=5m",
+            change: &[(&LEASE, "5m")],
         },
     ],
+    outage_remedy: None,
     notes: &[
         Note {
             topic: Topic::Skew,
             text: "onOneServer() forgets a due minute after an hour. The model leaves that out.",
         },
-        Note { topic: Topic::Change("once"), text: "All servers need the same cache." },
+        Note { topic: Topic::Change(&ONCE), text: "All servers need the same cache." },
         Note {
-            topic: Topic::Change("lease"),
+            topic: Topic::Change(&LEASE),
             text: "The argument of withoutOverlapping() is in minutes.",
         },
         Note {
@@ -52,5 +89,3 @@ pub static LIBRARY: Library = Library {
         },
     ],
 };
-
-pub static PROGRAM: Option<Program> = None;

@@ -5,10 +5,57 @@
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
 
+use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
-    Usage, When,
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
+use crate::Params;
+use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
+
+/// The options of `Redlock`, and how the application acquires the lock.
+struct Settings {
+    /// A required argument, so the default is the simulator's own.
+    duration: Duration,
+    /// The number of attempts after the first. `None` is unlimited.
+    retry_count: Option<u32>,
+    retry_delay: Duration,
+    /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
+    calls_using: bool,
+    servers: u8,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings {
+        duration: Duration::from_secs(5),
+        retry_count: Some(10),
+        retry_delay: Duration::from_millis(200),
+        calls_using: false,
+        servers: 1,
+    };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings {
+            duration: params.lease,
+            retry_count: params.tries.map(|tries| tries.saturating_sub(1)),
+            retry_delay: params.retry,
+            calls_using: params.renews(),
+            servers: params.nodes,
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.duration;
+        params.tries = self.retry_count.map(|retries| retries.saturating_add(1));
+        params.retry = self.retry_delay;
+        params.set_renews(self.calls_using);
+        params.nodes = self.servers;
+    }
+
+    fn rules(&self) -> Vec<Rule> {
+        let renewed_lease = self.calls_using.then_some(self.duration);
+        vec![Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_millis(600))]
+    }
+}
 
 const BEHAVIOUR: &str = "A waiter throws after retryCount retries, by default after about 2 s. \
     acquire() does not renew the lock. using() does, but only 0.5 s before its end. It counts the \
@@ -18,11 +65,12 @@ const BEHAVIOUR: &str = "A waiter throws after retryCount retries, by default af
 pub static LIBRARY: Library = Library {
     id: LibraryId::NodeRedlock,
     name: "node-redlock",
+    aliases: &[],
     version: "5.0.0-beta.2",
     source: "https://github.com/mike-marcacci/node-redlock",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
-    defaults: "nodes=1&retry=200&tries=11",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules {
         renewal_threshold: Some(Duration::from_millis(500)),
         renewal_delay: Duration::from_millis(50),
@@ -32,25 +80,19 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::Clock,
     fields: &[
-        Field::new("duration", "lease", Unit::Millis),
-        Field::new("retryCount", "tries", Unit::Retries),
-        Field::new("retryDelay", "retry", Unit::Millis),
-        Field::new("Method", "renew", Unit::Choice(&[("auto", "acquire()"), ("on", "using()")]))
+        Field::new("duration", &LEASE, Unit::Millis),
+        Field::new("retryCount", &TRIES, Unit::Retries),
+        Field::new("retryDelay", &RETRY, Unit::Millis),
+        Field::new("Method", &RENEW, Unit::Choice(&[("auto", "acquire()"), ("on", "using()")]))
             .only(When::NotLeading),
         Field::new(
             "Redis servers",
-            "nodes",
+            &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
     ],
-    rules: &[Rule {
-        key: "lease",
-        relation: Relation::AtLeast,
-        bound: |_| Duration::from_millis(600),
-        bound_name: "",
-        when: When::Renewing,
-    }],
     adjusts: false,
+    manages_storage: false,
     messages: &[
         Message {
             text: "The operation was unable to achieve a quorum during its retry window",
@@ -65,18 +107,19 @@ pub static LIBRARY: Library = Library {
         Remedy {
             name: "Use using()",
             problem: "lease=3&work=4&tries=100&scenario=normal",
-            change: "renew=on",
+            change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise retryCount",
             problem: "lease=5&work=3&scenario=normal",
-            change: "tries=31",
+            change: &[(&TRIES, "31")],
         },
     ],
+    outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::JavaScript,
     file: "main.mjs",
     text: include_str!("main.mjs"),
@@ -99,4 +142,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         },
         Usage { name: "job", title: "A job on one server", link: "workload=cron&lease=5" },
     ],
-});
+};

@@ -7,12 +7,59 @@
 //! old primary's API (`ha.py`, `fetch_node_status`). Its rules are those of `config.py`,
 //! `_validate_and_adjust_timeouts`.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
-
-use super::{
-    Field, Language, Library, LibraryId, Message, Note, Program, Relation, Remedy, Rule, SymptomId,
-    Topic, Unit, Usage, When,
+use locksim_model::{
+    ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance, WorkloadKind,
 };
+
+use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::{
+    Field, Language, Library, LibraryId, ManualRemedy, Message, Note, Program, Remedy, SymptomId,
+    Topic, Unit, Usage,
+};
+use crate::Params;
+use crate::schema::{DEADLINE, INTERVAL, LEASE, STORAGE};
+
+/// The timeouts in Patroni's dynamic configuration. `None` stands for `auto` in a URL.
+struct Settings {
+    ttl: Duration,
+    loop_wait: Option<Duration>,
+    retry_timeout: Option<Duration>,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings {
+        ttl: Duration::from_secs(30),
+        loop_wait: Some(Duration::from_secs(10)),
+        retry_timeout: Some(Duration::from_secs(10)),
+    };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings { ttl: params.lease, loop_wait: params.interval, retry_timeout: params.deadline }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.ttl;
+        params.interval = self.loop_wait;
+        params.deadline = self.retry_timeout;
+    }
+
+    fn apply_usage_defaults(params: &mut Params) {
+        params.workload = WorkloadKind::Leader;
+        params.retry_job = true;
+    }
+
+    fn rules(&self) -> Vec<Rule> {
+        let Settings { ttl, loop_wait, retry_timeout } = *self;
+        let longest_loop = loop_wait.unwrap_or_default() + retry_timeout.unwrap_or_default() * 2;
+        vec![
+            Rule::new(&LEASE, ttl, Relation::AtLeast, Duration::from_secs(20)),
+            Rule::new(&INTERVAL, loop_wait, Relation::AtLeast, Duration::from_secs(1)),
+            Rule::new(&DEADLINE, retry_timeout, Relation::AtLeast, Duration::from_secs(3)),
+            Rule::new(&LEASE, ttl, Relation::AtLeast, longest_loop)
+                .named("loop_wait + 2 × retry_timeout"),
+        ]
+    }
+}
 
 const BEHAVIOUR: &str = "The primary renews after each loop_wait, and demotes if that fails \
     for retry_timeout, or up to 3 s less. \
@@ -23,11 +70,12 @@ const BEHAVIOUR: &str = "The primary renews after each loop_wait, and demotes if
 pub static LIBRARY: Library = Library {
     id: LibraryId::Patroni,
     name: "Patroni",
+    aliases: &[],
     version: "4.1.5",
     source: "https://github.com/patroni/patroni",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
-    defaults: "workload=leader&lease=30&interval=10&deadline=10&again=on",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Sessions(SessionClientRules {
         renewal_delay: Duration::from_millis(100),
         deadline_margin: Duration::from_millis(2_800),
@@ -38,41 +86,12 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::Library,
     fields: &[
-        Field::new("ttl", "lease", Unit::WholeSeconds),
-        Field::new("loop_wait", "interval", Unit::WholeSeconds),
-        Field::new("retry_timeout", "deadline", Unit::WholeSeconds),
-    ],
-    rules: &[
-        Rule {
-            key: "lease",
-            relation: Relation::AtLeast,
-            bound: |_| Duration::from_secs(20),
-            bound_name: "",
-            when: When::Always,
-        },
-        Rule {
-            key: "interval",
-            relation: Relation::AtLeast,
-            bound: |_| Duration::from_secs(1),
-            bound_name: "",
-            when: When::Always,
-        },
-        Rule {
-            key: "deadline",
-            relation: Relation::AtLeast,
-            bound: |_| Duration::from_secs(3),
-            bound_name: "",
-            when: When::Always,
-        },
-        Rule {
-            key: "lease",
-            relation: Relation::AtLeast,
-            bound: |it| it.interval + it.deadline * 2,
-            bound_name: "loop_wait + 2 × retry_timeout",
-            when: When::Always,
-        },
+        Field::new("ttl", &LEASE, Unit::WholeSeconds),
+        Field::new("loop_wait", &INTERVAL, Unit::WholeSeconds),
+        Field::new("retry_timeout", &DEADLINE, Unit::WholeSeconds),
     ],
     adjusts: true,
+    manages_storage: true,
     messages: &[
         Message { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
         Message {
@@ -84,24 +103,24 @@ pub static LIBRARY: Library = Library {
     remedies: &[Remedy {
         name: "Raise retry_timeout and ttl",
         problem: "lease=20&interval=2&deadline=4&scenario=custom&faults=refuse:service:1:8",
-        change: "lease=30&deadline=14",
+        change: &[(&LEASE, "30"), (&DEADLINE, "14")],
     }],
+    outage_remedy: Some(ManualRemedy {
+        action: "Turn on failsafe_mode.",
+        explanation: "The primary then stays through an outage of any length, as long as it \
+            reaches every member. If that is enough for you, keep your settings. The next change \
+            also covers a member that is down.",
+    }),
     notes: &[
         Note {
-            topic: Topic::Change("storage"),
+            topic: Topic::Change(&STORAGE),
             text: "That is for data outside of this PostgreSQL. If there is none, choose “only work” \
                 for what it guards: only Patroni’s watchdog protects the database itself.",
         },
         Note {
-            topic: Topic::Change("lease"),
+            topic: Topic::Change(&LEASE),
             text: "In a running cluster, set them with patronictl edit-config. The file \
                 counts only when the cluster is created.",
-        },
-        Note {
-            topic: Topic::OutageRemedy,
-            text: "Turn on failsafe_mode. The primary then stays through an outage of any length, as \
-                long as it reaches every member. If that is enough \
-                for you, keep your settings. The next change also covers a member that is down.",
         },
         Note { topic: Topic::Outage, text: "The model leaves out failsafe_mode." },
         Note { topic: Topic::WaitField, text: "your limit, less the time to promote and reroute" },
@@ -123,7 +142,7 @@ pub static LIBRARY: Library = Library {
     ],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Python,
     file: "patroni.yml",
     text: include_str!("patroni.yml"),
@@ -132,4 +151,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         title: "A primary",
         link: "lease=20&interval=3&deadline=8",
     }],
-});
+};

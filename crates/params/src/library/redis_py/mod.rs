@@ -5,9 +5,39 @@
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
 
+use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
+use crate::Params;
+use crate::schema::{LEASE, RENEW, RETRY};
+
+/// The arguments of `Redis.lock()`, and whether the application renews the lock.
+struct Settings {
+    /// With `None`, the lock never expires.
+    timeout: Option<Duration>,
+    sleep: Duration,
+    calls_reacquire: bool,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings =
+        Settings { timeout: None, sleep: Duration::from_millis(100), calls_reacquire: false };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings {
+            timeout: params.lease.finite(),
+            sleep: params.retry,
+            calls_reacquire: params.renews(),
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.timeout.unwrap_or(Duration::FOREVER);
+        params.retry = self.sleep;
+        params.set_renews(self.calls_reacquire);
+    }
+}
 
 const BEHAVIOUR: &str = "Without a timeout, the lock never expires. Only your own calls of \
     reacquire() renew it. From another thread, they need thread_local=False. A scheduled job needs \
@@ -17,11 +47,12 @@ const BEHAVIOUR: &str = "Without a timeout, the lock never expires. Only your ow
 pub static LIBRARY: Library = Library {
     id: LibraryId::RedisPy,
     name: "redis-py",
+    aliases: &[],
     version: "8.2.1",
     source: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    defaults: "lease=none&retry=100",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules {
         renewal_delay: Duration::from_millis(100),
         retry_jitter: Some(Duration::ZERO),
@@ -30,17 +61,17 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::Clock,
     fields: &[
-        Field::new("timeout", "lease", Unit::Seconds),
-        Field::new("sleep", "retry", Unit::Seconds),
+        Field::new("timeout", &LEASE, Unit::Seconds),
+        Field::new("sleep", &RETRY, Unit::Seconds),
         Field::new(
             "reacquire()",
-            "renew",
+            &RENEW,
             Unit::Choice(&[("auto", "never called"), ("on", "called during the work")]),
         )
         .only(When::NotLeading),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[
         Message {
             text: "Cannot release a lock that's no longer owned",
@@ -52,23 +83,24 @@ pub static LIBRARY: Library = Library {
         Remedy {
             name: "Set a timeout",
             problem: "work=1&scenario=custom&faults=crash:A:0.5",
-            change: "lease=3",
+            change: &[(&LEASE, "3")],
         },
         Remedy {
             name: "Raise the timeout",
             problem: "lease=3&work=4&scenario=normal",
-            change: "lease=6",
+            change: &[(&LEASE, "6")],
         },
         Remedy {
             name: "Call reacquire()",
             problem: "lease=3&work=4&scenario=normal",
-            change: "renew=on",
+            change: &[(&RENEW, "on")],
         },
     ],
+    outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Python,
     file: "main.py",
     text: include_str!("main.py"),
@@ -77,4 +109,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         Usage { name: "renewing", title: "A lock with reacquire()", link: "lease=6&renew=on" },
         Usage { name: "job", title: "A job with blocking=False", link: "workload=cron&lease=5" },
     ],
-});
+};

@@ -6,10 +6,40 @@
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
 
+use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
     Usage, When,
 };
+use crate::Params;
+use crate::schema::{LEASE, RENEW};
+
+/// The argument of `lock()`, and the watchdog's configuration.
+struct Settings {
+    /// A fixed lease, which turns the watchdog off.
+    lease_time: Option<Duration>,
+    /// The lease that the watchdog keeps renewing if there is no `lease_time`.
+    lock_watchdog_timeout: Duration,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings =
+        Settings { lease_time: None, lock_watchdog_timeout: Duration::from_secs(30) };
+
+    fn from_params(params: &Params) -> Settings {
+        // The URL key `lease` holds whichever of the two is in effect.
+        if params.renews() {
+            Settings { lease_time: None, lock_watchdog_timeout: params.lease }
+        } else {
+            Settings { lease_time: Some(params.lease), ..Settings::DEFAULT }
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
+        params.set_renews(self.lease_time.is_none());
+    }
+}
 
 const BEHAVIOUR: &str = "Without a lease time, a watchdog renews the lock after each third, \
     even if your thread hangs. Only unlock() tells you that the lock was lost. With Sentinel or a \
@@ -19,11 +49,12 @@ const BEHAVIOUR: &str = "Without a lease time, a watchdog renews the lock after 
 pub static LIBRARY: Library = Library {
     id: LibraryId::Redisson,
     name: "Redisson",
+    aliases: &[],
     version: "4.8.0",
     source: "https://github.com/redisson/redisson",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    defaults: "lease=30&renew=on",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules {
         renewal_delay: Duration::from_millis(200),
         resume_delay: Duration::from_millis(1_100),
@@ -34,16 +65,16 @@ pub static LIBRARY: Library = Library {
     fields: &[
         Field::new(
             "lock()",
-            "renew",
+            &RENEW,
             Unit::Choice(&[("off", "with a lease time"), ("on", "without a lease time")]),
         )
         .only(When::NotLeading)
         .marked(&["lock.lock("]),
-        Field::new("lockWatchdogTimeout", "lease", Unit::Millis).only(When::Renewing),
-        Field::new("leaseTime", "lease", Unit::Millis).only(When::NotRenewing),
+        Field::new("lockWatchdogTimeout", &LEASE, Unit::Millis).only(When::Renewing),
+        Field::new("leaseTime", &LEASE, Unit::Millis).only(When::NotRenewing),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[
         Message { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
         Message {
@@ -55,19 +86,17 @@ pub static LIBRARY: Library = Library {
         Remedy {
             name: "Leave out the lease time",
             problem: "renew=off&lease=3&work=5&scenario=normal",
-            change: "renew=on",
+            change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise lockWatchdogTimeout",
             problem: "lease=3&work=3&scenario=custom&faults=pause:A:0.5:4",
-            change: "lease=9",
+            change: &[(&LEASE, "9")],
         },
     ],
+    outage_remedy: None,
     notes: &[
-        Note {
-            topic: Topic::Change("renew"),
-            text: "Any lease time would turn that watchdog off.",
-        },
+        Note { topic: Topic::Change(&RENEW), text: "Any lease time would turn that watchdog off." },
         Note {
             topic: Topic::Outage,
             text: "Redisson repeats a failed renewal a few times, so it often survives \
@@ -76,7 +105,7 @@ pub static LIBRARY: Library = Library {
     ],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Java,
     file: "Main.java",
     text: include_str!("Main.java"),
@@ -85,4 +114,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         Usage { name: "lease-time", title: "lock() with a lease time", link: "lease=5&renew=off" },
         Usage { name: "job", title: "A job with tryLock()", link: "workload=cron&lease=9" },
     ],
-});
+};

@@ -6,9 +6,51 @@
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
 
+use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
+use crate::Params;
+use crate::schema::{LEASE, NODES, RENEW, TRIES};
+
+/// The options of `NewMutex`, and whether the application renews the lock.
+struct Settings {
+    expiry: Duration,
+    /// `None` is unlimited.
+    tries: Option<u32>,
+    /// The mean of the random delay between two attempts.
+    retry_delay: Duration,
+    calls_extend: bool,
+    servers: u8,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings {
+        expiry: Duration::from_secs(8),
+        tries: Some(32),
+        retry_delay: Duration::from_millis(150),
+        calls_extend: false,
+        servers: 1,
+    };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings {
+            expiry: params.lease,
+            tries: params.tries,
+            retry_delay: params.retry,
+            calls_extend: params.renews(),
+            servers: params.nodes,
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.expiry;
+        params.tries = self.tries;
+        params.retry = self.retry_delay;
+        params.set_renews(self.calls_extend);
+        params.nodes = self.servers;
+    }
+}
 
 const BEHAVIOUR: &str = "A waiter returns an error after its tries, by default after about 5 \
     s. Only your own calls of Extend() renew the lock.";
@@ -16,11 +58,12 @@ const BEHAVIOUR: &str = "A waiter returns an error after its tries, by default a
 pub static LIBRARY: Library = Library {
     id: LibraryId::Redsync,
     name: "redsync",
+    aliases: &[],
     version: "4.18.1",
     source: "https://github.com/go-redsync/redsync",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
-    defaults: "nodes=1&lease=8&retry=150&tries=32",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules {
         renewal_delay: Duration::from_millis(100),
         retry_jitter: Some(Duration::from_millis(100)),
@@ -30,22 +73,22 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::Clock,
     fields: &[
-        Field::new("WithExpiry", "lease", Unit::GoSeconds),
-        Field::new("WithTries", "tries", Unit::Tries),
+        Field::new("WithExpiry", &LEASE, Unit::GoSeconds),
+        Field::new("WithTries", &TRIES, Unit::Tries),
         Field::new(
             "Extend()",
-            "renew",
+            &RENEW,
             Unit::Choice(&[("auto", "never called"), ("on", "called during the work")]),
         )
         .only(When::NotLeading),
         Field::new(
             "Redis servers",
-            "nodes",
+            &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
     ],
-    rules: &[],
     adjusts: false,
+    manages_storage: false,
     messages: &[
         Message {
             text: "failed to unlock, lock was already expired",
@@ -57,23 +100,24 @@ pub static LIBRARY: Library = Library {
         Remedy {
             name: "Raise WithExpiry",
             problem: "lease=3&work=4&tries=100&scenario=normal",
-            change: "lease=6",
+            change: &[(&LEASE, "6")],
         },
         Remedy {
             name: "Call Extend()",
             problem: "lease=3&work=4&tries=100&scenario=normal",
-            change: "renew=on",
+            change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise WithTries",
             problem: "work=7&lease=10&scenario=normal",
-            change: "tries=100",
+            change: &[(&TRIES, "100")],
         },
     ],
+    outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Go,
     file: "main.go",
     text: include_str!("main.go"),
@@ -96,4 +140,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         },
         Usage { name: "job", title: "A job with TryLock()", link: "workload=cron&lease=5" },
     ],
-});
+};

@@ -1,14 +1,66 @@
 //! ShedLock for Spring, with a row in PostgreSQL.
 //!
-//! It defines the protocol, so `sim/service/shedlock.rs` has its timing. An exception ends the task that
+//! It defines the protocol, so `crates/model/src/service/shedlock.rs` has its timing. An exception ends the task that
 //! renews (`KeepAliveLockProvider`). Its rules are those of that class and of `LockConfiguration`.
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
-
-use super::{
-    Field, Language, Library, LibraryId, Message, Program, Relation, Remedy, Rule, SymptomId, Unit,
-    Usage, When,
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance, WorkloadKind,
 };
+
+use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::{
+    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+};
+use crate::Params;
+use crate::schema::{DB_TIME, HOLD, LEASE, RENEW};
+
+/// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
+struct Settings {
+    lock_at_most_for: Duration,
+    lock_at_least_for: Duration,
+    using_db_time: bool,
+    /// Whether the provider is wrapped in a `KeepAliveLockProvider`.
+    keep_alive: bool,
+}
+
+impl LibrarySettings for Settings {
+    const DEFAULT: Settings = Settings {
+        lock_at_most_for: Duration::from_secs(10 * 60),
+        lock_at_least_for: Duration::ZERO,
+        using_db_time: false,
+        keep_alive: false,
+    };
+
+    fn from_params(params: &Params) -> Settings {
+        Settings {
+            lock_at_most_for: params.lease,
+            lock_at_least_for: params.hold,
+            using_db_time: params.dbtime,
+            keep_alive: params.renews(),
+        }
+    }
+
+    fn apply(&self, params: &mut Params) {
+        params.lease = self.lock_at_most_for;
+        params.hold = self.lock_at_least_for;
+        params.dbtime = self.using_db_time;
+        params.set_renews(self.keep_alive);
+    }
+
+    fn apply_usage_defaults(params: &mut Params) {
+        params.workload = WorkloadKind::Cron;
+        params.every = Duration::from_secs(3_600);
+    }
+
+    fn rules(&self) -> Vec<Rule> {
+        let renewed_lease = self.keep_alive.then_some(self.lock_at_most_for);
+        vec![
+            Rule::new(&HOLD, self.lock_at_least_for, Relation::AtMost, self.lock_at_most_for)
+                .named("lockAtMostFor"),
+            Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_secs(30)),
+        ]
+    }
+}
 
 const BEHAVIOUR: &str = "Each instance tries once when its timer fires. Only \
     KeepAliveLockProvider renews the lock, and it stops for good after one failure. Set \
@@ -18,11 +70,12 @@ const BEHAVIOUR: &str = "Each instance tries once when its timer fires. Only \
 pub static LIBRARY: Library = Library {
     id: LibraryId::ShedLock,
     name: "ShedLock",
+    aliases: &[],
     version: "7.10.1",
     source: "https://github.com/lukas-krecan/ShedLock",
     behaviour: BEHAVIOUR,
     service: ServiceKind::ShedLock,
-    defaults: "workload=cron&lease=10m&every=1h",
+    settings: SettingsMapping::of::<Settings>(),
     client: ClientRules::Keys(KeyClientRules {
         renewal_delay: Duration::from_millis(100),
         renewal_retry: RenewalRetry::Never,
@@ -30,61 +83,43 @@ pub static LIBRARY: Library = Library {
     }),
     vigilance: Vigilance::None,
     fields: &[
-        Field::new("lockAtMostFor", "lease", Unit::Iso),
-        Field::new("lockAtLeastFor", "hold", Unit::Iso),
-        Field::new("usingDbTime", "dbtime", Unit::Choice(&[("off", "no"), ("on", "yes")]))
+        Field::new("lockAtMostFor", &LEASE, Unit::Iso),
+        Field::new("lockAtLeastFor", &HOLD, Unit::Iso),
+        Field::new("usingDbTime", &DB_TIME, Unit::Choice(&[("off", "no"), ("on", "yes")]))
             .marked(&["usingDbTime()"]),
-        Field::new(
-            "KeepAliveLockProvider",
-            "renew",
-            Unit::Choice(&[("auto", "no"), ("on", "yes")]),
-        )
-        .only(When::NotLeading),
-    ],
-    rules: &[
-        Rule {
-            key: "hold",
-            relation: Relation::AtMost,
-            bound: |it| it.lease,
-            bound_name: "lockAtMostFor",
-            when: When::Always,
-        },
-        Rule {
-            key: "lease",
-            relation: Relation::AtLeast,
-            bound: |_| Duration::from_secs(30),
-            bound_name: "",
-            when: When::Renewing,
-        },
+        Field::new("KeepAliveLockProvider", &RENEW, Unit::Choice(&[("auto", "no"), ("on", "yes")]))
+            .only(When::NotLeading),
     ],
     adjusts: false,
+    manages_storage: false,
     messages: &[Message { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
     remedies: &[
         Remedy {
             name: "Set lockAtLeastFor",
             problem: "lease=5&every=10&work=0.5&starts=0,2&dbtime=on&scenario=normal",
-            change: "hold=4",
+            change: &[(&HOLD, "4")],
         },
         Remedy {
             name: "Call usingDbTime()",
             problem: "lease=2m&every=10m&work=4&starts=0,2&scenario=custom&faults=jump:B:0:180",
-            change: "dbtime=on",
+            change: &[(&DB_TIME, "on")],
         },
         Remedy {
             name: "Raise lockAtMostFor",
             problem: "lease=3&every=20&work=5&starts=0,4&dbtime=on&scenario=normal",
-            change: "lease=8",
+            change: &[(&LEASE, "8")],
         },
         Remedy {
             name: "Use KeepAliveLockProvider",
             problem: "lease=30&every=2m&work=36&starts=0,33&dbtime=on&scenario=normal",
-            change: "renew=on",
+            change: &[(&RENEW, "on")],
         },
     ],
+    outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Option<Program> = Some(Program {
+pub static PROGRAM: Program = Program {
     language: Language::Java,
     file: "Main.java",
     text: include_str!("Main.java"),
@@ -97,4 +132,4 @@ pub static PROGRAM: Option<Program> = Some(Program {
         },
         Usage { name: "client-clock", title: "A job without usingDbTime()", link: "lease=5" },
     ],
-});
+};

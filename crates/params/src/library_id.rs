@@ -1,0 +1,40 @@
+//! The identifiers of the client libraries. They are separate from the catalog in
+//! [`library`](crate::library), which depends on the parameters and the schema that use them.
+
+use crate::{Keyword, keyword_enum};
+
+keyword_enum! {
+    /// A client library in the catalog. Its keyword is the value of the URL key `library`.
+    LibraryId {
+        /// The leader election of Kubernetes' client-go.
+        ClientGo = "client-go",
+        /// The `concurrency` package of etcd's Go client.
+        Etcd = "etcd",
+        /// Patroni, with etcd as its configuration store.
+        Patroni = "patroni",
+        /// ShedLock for Spring.
+        ShedLock = "shedlock",
+        /// Redisson's `RLock`.
+        Redisson = "redisson",
+        /// redis-py's `Lock`.
+        RedisPy = "redis-py",
+        /// The `redlock` package for Node.js.
+        NodeRedlock = "node-redlock",
+        /// redsync for Go.
+        Redsync = "redsync",
+        /// Laravel's task scheduler.
+        Laravel = "laravel",
+        /// Apache Curator.
+        Curator = "curator",
+    }
+}
+
+/// The value of the key `library` that selects no library.
+pub(crate) const NONE: &str = "none";
+
+/// All values of the key `library`.
+pub(crate) static WORDS: [&str; LibraryId::WORDS.len() + 1] = {
+    let mut words = [NONE; LibraryId::WORDS.len() + 1];
+    words.split_at_mut(1).1.copy_from_slice(LibraryId::WORDS);
+    words
+};
