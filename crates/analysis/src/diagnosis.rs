@@ -10,7 +10,7 @@ use locksim_model::{
     Trace,
 };
 use locksim_params::faults::print_fault;
-use locksim_params::{Key, Params, Query, ranges, schema};
+use locksim_params::{Key, Resolved, ranges, schema};
 
 use super::run::work_overlaps;
 
@@ -75,42 +75,42 @@ pub enum Cause {
 }
 
 impl Cause {
+    /// Returns whether the cause is a fault, and not a setting.
     pub fn is_fault(&self) -> bool {
         matches!(self, Cause::Fault(_))
     }
 
     /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
     /// the scenario is written as that scenario.
-    pub fn print(&self, params: &Params) -> String {
+    pub fn print(&self, run: &Resolved) -> String {
         let key = match self {
             Cause::Fault(fault) => return print_fault(fault),
             Cause::Setting(key) => *key,
         };
-        let given = Query::from(*params);
-        let is_implied = (key.get)(&given) != (key.get)(&params.as_custom().into());
+        let is_implied = run.params().get(key) != run.to_custom().params().get(key);
         let key = if is_implied { &schema::SCENARIO } else { key };
-        format!("{}={}", key.name, key.kind.print((key.get)(&given)))
+        format!("{}={}", key.name, key.kind.print(run.params().get(key)))
     }
 }
 
-/// Diagnoses the run of some settled parameters, whose trace is given.
-pub fn diagnose(params: &Params, trace: &Trace) -> Diagnosis {
-    diagnose_within(params, trace, &Budget::unlimited())
+/// Diagnoses a run whose trace is given.
+pub fn diagnose(run: &Resolved, trace: &Trace) -> Diagnosis {
+    diagnose_within(run, trace, &Budget::unlimited())
 }
 
 /// The same. It means nothing if the budget is spent afterwards.
-pub(super) fn diagnose_within(params: &Params, trace: &Trace, budget: &Budget) -> Diagnosis {
+pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &Budget) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Property| {
         does_harm(*harm, &trace.outcome)
             && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
             && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
-    let reruns = Reruns { params, budget, known: RefCell::default() };
+    let reruns = Reruns { run, budget, known: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
     for harm in Property::ALL.iter().copied().filter(is_reported) {
         let causes = causes(trace, harm, &findings, &reruns);
-        let mut conditions = suspects(reruns.params);
+        let mut conditions = suspects(reruns.run);
         conditions.retain(|it| !causes.contains(it) && !does_harm(harm, &reruns.without(&[*it])));
         if !causes.iter().chain(&conditions).any(Cause::is_fault) {
             conditions.extend(redundant_faults(harm, &reruns));
@@ -123,7 +123,7 @@ pub(super) fn diagnose_within(params: &Params, trace: &Trace, budget: &Budget) -
 /// Runs a link without some causes. Every harm asks about each single suspect, so those runs are
 /// made once.
 struct Reruns<'a> {
-    params: &'a Params,
+    run: &'a Resolved,
     budget: &'a Budget,
     known: RefCell<Vec<(Cause, Outcome)>>,
 }
@@ -134,7 +134,7 @@ impl Reruns<'_> {
         if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
-        let outcome = Outcome::within(without(self.params, causes).setup(), self.budget);
+        let outcome = Outcome::within(*without(self.run, causes).setup(), self.budget);
         if let [cause] = causes {
             known.push((*cause, outcome.clone()));
         }
@@ -160,20 +160,20 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 }
 
 /// The same run without some faults, and with the defaults of some settings.
-pub fn without(params: &Params, causes: &[Cause]) -> Params {
-    let mut query = Query::from(params.as_custom());
-    let repeats = query.params.workload.repeats();
-    query.params.faults =
-        query.params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
-            true => repeats.then(|| placeholder(fault)),
-            false => Some(fault),
-        });
-    for cause in causes {
-        if let Cause::Setting(key) = cause {
-            (key.set)(&mut query, key.default());
+pub fn without(run: &Resolved, causes: &[Cause]) -> Resolved {
+    let repeats = run.setup().workload.kind().repeats();
+    run.to_custom().edit(|params| {
+        params.faults =
+            params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
+                true => repeats.then(|| placeholder(fault)),
+                false => Some(fault),
+            });
+        for cause in causes {
+            if let Cause::Setting(key) = cause {
+                params.set(key, key.default());
+            }
         }
-    }
-    query.params.settled()
+    })
 }
 
 /// A fault without any effect, at the end of another one. A job or a leader runs until its last
@@ -193,7 +193,7 @@ fn placeholder(fault: Fault) -> Fault {
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier
 /// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
 /// of equally long ones the last in the list.
-pub fn suspects(params: &Params) -> Vec<Cause> {
+pub fn suspects(run: &Resolved) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
     let fixed =
@@ -202,14 +202,13 @@ pub fn suspects(params: &Params) -> Vec<Cause> {
     let likely = [&JOB, &WORK, &RENEW, &LATENCY];
     // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.
     let last = [&LEASE];
-    let query = Query::from(params.as_custom());
+    let custom = *run.to_custom().params();
     let others = KEYS
         .iter()
         .copied()
         .filter(|key| ![&fixed[..], &bugs, &likely, &last].iter().any(|keys| keys.contains(key)));
-    let is_changed =
-        |key: &&Key| (key.get)(&query) != key.default() && (key.matters)(&query.params);
-    let mut faults = params.setup().faults.to_vec();
+    let is_changed = |key: &&Key| custom.get(key) != key.default() && (key.matters)(&custom);
+    let mut faults = run.setup().faults.to_vec();
     faults.sort_by_key(|fault| fault.length());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
@@ -229,7 +228,7 @@ fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> 
                     && worse.iter().all(|finding| !does_harm(finding.harm, &outcome))
             })
     };
-    let suspects = suspects(reruns.params);
+    let suspects = suspects(reruns.run);
     let mut runs_left = suspects.len() + MOST_EVENTS / trace.events.len().max(100);
     let smallest = (1..suspects.len())
         .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
@@ -238,7 +237,7 @@ fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> 
 
 /// The faults that all have to go for a harm to go. Empty if it needs no fault.
 fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
-    let faults: Vec<Cause> = suspects(reruns.params).into_iter().filter(Cause::is_fault).collect();
+    let faults: Vec<Cause> = suspects(reruns.run).into_iter().filter(Cause::is_fault).collect();
     let cures = |causes: &[Cause]| !does_harm(harm, &reruns.without(causes));
     if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
 }

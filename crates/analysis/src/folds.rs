@@ -43,7 +43,7 @@ impl Folds {
         let workload = trace.setup.workload.kind();
         if workload.is_scheduled() {
             folds.fold_periods(&trace.events);
-        } else if workload.keeps_lock() {
+        } else if workload.is_leader() {
             trace.setup.client_ids().for_each(|id| folds.fold_updates(&trace.events, id));
         }
         folds

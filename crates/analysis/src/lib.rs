@@ -9,22 +9,20 @@
 //!
 //! | of many runs | |
 //! | --- | --- |
-//! | [`search`] | whether some faults can make a lock fail |
-//! | [`limits`] | what a lock survives at the worst moment |
+//! | [`losses()`] | the durations of a fault with which data is lost |
 //! | [`table`] | every service in every scenario |
 //! | [`comparison`] | where two runs part |
 
+mod boundary;
 pub mod comparison;
 pub mod diagnosis;
 pub mod editor;
 pub mod explanation;
 mod folds;
-pub mod limits;
 mod losses;
 pub mod moment;
 pub mod quiz;
 pub mod run;
-pub mod search;
 pub mod table;
 
 pub use diagnosis::diagnose;

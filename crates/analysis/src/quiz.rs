@@ -98,7 +98,7 @@ impl Puzzle {
         let at = quiz.at.map(|at| (Time::ZERO + at).min(run.end));
         match quiz.subject {
             Subject::Holder => holder(run, at),
-            Subject::Stored if run.workload().keeps_lock() => last_writer(run, at),
+            Subject::Stored if run.workload().is_leader() => last_writer(run, at),
             Subject::Stored => mails(run, at).unwrap_or_else(|| stored(run, at)),
         }
     }

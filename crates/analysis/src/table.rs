@@ -1,8 +1,8 @@
 //! Every lock service in every scenario.
 
-use locksim_model::{Budget, Judge, OutcomeClass, Policy, ServiceKind, WorkloadKind, World};
+use locksim_model::{Budget, Judge, OutcomeClass, Policy, ServiceKind, Setup, WorkloadKind, World};
 use locksim_params::presets::with_lengths_of;
-use locksim_params::{Params, Query, Scenario};
+use locksim_params::{Params, Resolved, Scenario};
 
 /// The services and scenarios of all cells for one update, row by row.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
@@ -22,18 +22,22 @@ pub fn best_check(params: &Params) -> Policy {
         Policy::Idempotent
     } else if params.allows(Policy::Transaction) {
         Policy::Transaction
-    } else if params.profile().has_tokens {
+    } else if params.allows(Policy::Fencing) {
         Policy::Fencing
     } else {
         Policy::Conditional
     }
 }
 
-/// The query of a cell: the settings of `query`, but with this service, this scenario and, if the
-/// service allows it, this storage. The view is the default one.
-pub fn settings(query: &Query, service: ServiceKind, scenario: Scenario, storage: Policy) -> Query {
-    let params = Params { service, scenario, storage, ..query.params };
-    Query::from(params).settled()
+/// Returns the run of a cell: `params` with this service, this scenario and, if the service allows it,
+/// this storage check.
+pub fn cell(
+    params: &Params,
+    service: ServiceKind,
+    scenario: Scenario,
+    storage: Policy,
+) -> Resolved {
+    Params { service, scenario, storage, ..*params }.resolve()
 }
 
 /// Whether each service gets its own usual lease and pause. The defaults would show nothing with a
@@ -55,14 +59,14 @@ pub fn column(params: &Params, service: ServiceKind) -> Params {
 /// Finds how each of some runs ends, bit by bit. A table of long runs takes many seconds.
 pub struct Classes {
     /// The runs that have not begun, the next one last.
-    waiting: Vec<Params>,
+    waiting: Vec<Setup>,
     running: Option<(World, Judge)>,
     found: Vec<OutcomeClass>,
 }
 
 impl Classes {
-    /// None of these settled runs has begun.
-    pub fn new(mut runs: Vec<Params>) -> Classes {
+    /// None of these runs has begun.
+    pub fn new(mut runs: Vec<Setup>) -> Classes {
         runs.reverse();
         Classes { waiting: runs, running: None, found: Vec::new() }
     }
@@ -70,7 +74,7 @@ impl Classes {
     /// Goes on for so many steps. Whether there is more to do.
     pub fn advance(&mut self, steps: u64) -> bool {
         let budget = Budget::of(steps);
-        let begin = |params: Params| (World::new(params.setup()), Judge::default());
+        let begin = |setup| (World::new(setup), Judge::default());
         while let Some((mut world, mut judge)) =
             self.running.take().or_else(|| self.waiting.pop().map(begin))
         {
@@ -98,13 +102,12 @@ mod tests {
 
     #[test]
     fn runs_in_slices_end_as_they_do_in_one_go() {
-        let run = |(service, scenario)| {
-            settings(&Query::default(), service, scenario, Policy::Any).params
-        };
-        let runs: Vec<Params> = cells().map(run).collect();
+        let run =
+            |(service, scenario)| *cell(&Params::default(), service, scenario, Policy::Any).setup();
+        let runs: Vec<Setup> = cells().map(run).collect();
         let mut classes = Classes::new(runs.clone());
         while classes.advance(7) {}
-        let whole: Vec<_> = runs.into_iter().map(|it| Outcome::of(it.setup()).class()).collect();
+        let whole: Vec<_> = runs.into_iter().map(|it| Outcome::of(it).class()).collect();
         assert_eq!(classes.found(), whole);
     }
 }

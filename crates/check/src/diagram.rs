@@ -92,7 +92,8 @@ pub fn plot(points: &[Tradeoff], of: Length, query: &CheckQuery, size: f64) -> V
             false => text(&says, (left + 6.0, from.1 + 10.0), false, Ink::Ink),
         });
     }
-    let own = points.iter().find(|it| it.lease == query.lock.profile().granted_lease.as_millis());
+    let lease = query.run().setup().granted_lease();
+    let own = points.iter().find(|it| it.lease == lease.as_millis());
     shapes.extend(own.map(|it| Shape::Disc {
         center: place(it.lease, value(it)),
         radius: 5.0,

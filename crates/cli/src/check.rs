@@ -5,7 +5,7 @@ use std::process::ExitCode;
 use locksim_check::adviser::{Advice, Finding, Verdict, advise};
 use locksim_check::query::{CheckQuery, GUARDS, Length, Setting};
 use locksim_check::text::{Answer, Step};
-use locksim_params::{Keyword, Notice, Query};
+use locksim_params::{Keyword, Notice, Resolved};
 use serde_json::{Map, Value, json};
 
 use super::{Format, plain, print, query_of, text_line};
@@ -83,9 +83,10 @@ fn of_step(number: u32, step: &Step) -> String {
 }
 
 fn as_json(advice: &Advice, answer: Answer) -> Value {
-    let finding = |Finding { is_met, limit, .. }| {
-        let mut json = json!({ "met": is_met, "us": limit.length.ok(), "witness": Query::from(limit.witness).print() });
-        if let Err(why) = limit.length {
+    let finding = |finding: Finding| {
+        let Finding { is_met, limit, .. } = finding;
+        let mut json = json!({ "met": is_met, "us": limit.duration.ok(), "witness": finding.witness().as_ref().map(Resolved::print) });
+        if let Err(why) = limit.duration {
             json["why"] = json!(why);
         }
         json
@@ -110,7 +111,7 @@ fn as_json(advice: &Advice, answer: Answer) -> Value {
         "needs": needs,
         "changes": advice.changes().into_iter().map(change).collect::<Vec<_>>(),
         "proposed": advice.proposed.map(|it| it.print()),
-        "run": advice.proposed.map(|it| Query::from(it.run()).print()),
+        "run": advice.proposed.map(|it| it.run().print()),
         "code": answer.program.map(|it| it.text),
         "conflict": conflict,
     })

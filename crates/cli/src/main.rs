@@ -16,11 +16,12 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
-use locksim_analysis::limits::{Limit, Limits, Loss};
-use locksim_analysis::search::{Findings, Scope, Search};
 use locksim_check::query::CheckQuery;
+use locksim_model::limits::{DataLoss, Limit, Limits, OutageLimit};
+use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Frequency, Property};
-use locksim_params::{Bounds, Keyword, Kinds, Query};
+use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
+use locksim_params::{Keyword, Query, ResolvedQuery};
 use locksim_view::diagram;
 use locksim_view::diagram::{Picture, Place, Scene, Theme, export, file};
 use locksim_view::text::library::why_refused;
@@ -90,10 +91,10 @@ enum Command {
         #[arg(long, value_parser = violations())]
         bad: Option<Property>,
         /// How many faults to add at most, from 0 to 4.
-        #[arg(long, value_parser = Bounds::read_max_faults, default_value_t = Bounds::default().max_faults)]
+        #[arg(long, value_parser = parse_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
-        #[arg(long, help = kinds_help(), value_parser = |text: &str| Kinds::read(text, ','))]
-        kinds: Option<Kinds>,
+        #[arg(long, help = kinds_help(), value_parser = |text: &str| parse_kinds(text, ','))]
+        kinds: Option<FaultKinds>,
         /// How many states to visit at most. After that, the answer is incomplete.
         #[arg(long, default_value_t = Search::BUDGET)]
         budget: u64,
@@ -107,7 +108,7 @@ enum Command {
 struct Link {
     /// An address of the page, or only its query. The default is the page's first run.
     #[arg(value_name = "LINK", value_parser = parse_link, default_value = "", hide_default_value = true)]
-    query: Query,
+    query: ResolvedQuery,
 }
 
 #[derive(Clone, Copy, Default, ValueEnum)]
@@ -149,8 +150,8 @@ fn main() -> ExitCode {
         Command::Run { link, format } => run(&link.query, format),
         Command::Limits { link, format } => text_line(&limits(&link.query, format)),
         Command::Search { link, bad, faults, kinds, budget, format } => {
-            let bad = bad.unwrap_or(Property::worst(link.query.params.workload));
-            let kinds = kinds.unwrap_or(Kinds::usual(bad));
+            let bad = bad.unwrap_or(Property::worst(link.query.run().setup().workload.kind()));
+            let kinds = kinds.unwrap_or(FaultKinds::default_for(bad));
             let bounds = Bounds { property: bad, max_faults: faults, kinds };
             text_line(&search(&link.query, bounds, budget, format))
         }
@@ -180,9 +181,9 @@ fn query_of(link: &str) -> &str {
 }
 
 /// Reads the link of a run. The error names every mistake.
-fn parse_link(link: &str) -> Result<Query, String> {
+fn parse_link(link: &str) -> Result<ResolvedQuery, String> {
     let (query, notices) = Query::parse(query_of(link));
-    if let Some(rule) = why_refused(&query.params.settled()) {
+    if let Some(rule) = why_refused(query.run()) {
         eprintln!("notice: {rule}");
     }
     let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
@@ -195,13 +196,13 @@ fn violations() -> impl TypedValueParser<Value = Property> {
     let values = Property::SEARCHABLE
         .iter()
         .map(|bad| PossibleValue::new(bad.word()).help(property_clause(*bad)));
-    PossibleValuesParser::new(values).try_map(|word| Bounds::read_property(&word))
+    PossibleValuesParser::new(values).try_map(|word| parse_property(&word))
 }
 
 /// The bytes to print, or why there are none.
 type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 
-fn run(query: &Query, format: RunFormat) -> Output {
+fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     let scene = Scene::of(query, Place::Page);
     let Scene { run, verdict, .. } = &scene;
     let picture = || diagram::plain(&scene, query.view.quiz);
@@ -210,7 +211,7 @@ fn run(query: &Query, format: RunFormat) -> Output {
             let (sentence, log) = (sentence(run), log_text(run));
             text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
         }
-        RunFormat::Json => text_line(&export::json(&Run::of(query.params), &query.print())),
+        RunFormat::Json => text_line(&export::json(&Run::of(query.run()), &query.print())),
         RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("a terminal cannot show this format. Add `> FILE`.".into())
@@ -243,52 +244,54 @@ fn plain(text: &str) -> String {
     text.replace('\u{a0}', " ")
 }
 
-fn limits(query: &Query, format: Format) -> String {
-    let lock = query.params.settled();
-    let limits = Limits::of(&lock);
-    let link = |params| Query::from(params).print();
+fn limits(query: &ResolvedQuery, format: Format) -> String {
+    let lock = query.run().setup();
+    let limits = Limits::of(lock);
+    let link = |witness| query.run().query_for(&witness);
     match format {
         Format::Text => {
             let mut text = format!("Lease: {}\n", exact(limits.lease));
-            for row in rows(&limits, &lock) {
+            for row in rows(&limits, lock) {
                 text += &format!("  {:<42}{}\n", row.question, row.answer);
-                text.extend(row.witness.map(|run| format!("    locksim run '{}'\n", link(run))));
+                text.extend(
+                    row.witness.and_then(link).map(|link| format!("    locksim run '{link}'\n")),
+                );
             }
-            let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(&lock)).collect();
+            let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(lock)).collect();
             plain(&format!("{text}\n{}", notes.join(" ")))
         }
         Format::Json => {
-            let limit = |Limit { length, witness }| match length {
+            let limit = |Limit { duration, witness }| match duration {
                 Ok(length) => json!({ "us": length, "witness": link(witness) }),
                 Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
             };
-            let (loss, (form, worst)) = (limits.loss, limits.outage());
-            let forms = limits.outages.iter().map(|(form, it)| (form.word(), limit(*it)));
+            let (loss, OutageLimit { form, limit: worst }) = (limits.loss, limits.worst_outage());
+            let forms = limits.outages.iter().map(|it| (it.form.word(), limit(it.limit)));
             let mut outage = limit(worst);
             outage["form"] = form.word().into();
             outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
-                "freeze": limit(limits.freeze),
+                "freeze": limit(limits.pause),
                 "outage": outage,
-                "takeover": limit(limits.takeover),
-
-                "loss": { "ruled_out": loss == Loss::RuledOut, "witness": loss.witness().map(link) },
+                "takeover": limit(limits.failover),
+                "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(link) },
             });
             format!("{json:#}")
         }
     }
 }
 
-fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String {
-    let params = query.params.settled();
+fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) -> String {
+    let run = query.run();
     let start = Instant::now();
-    let found = finish_with_progress(Search::new(&params, bounds).with_budget(budget));
+    let found = finish_with_progress(Search::within(run.search_space(bounds)).with_budget(budget));
+    let counterexample = found.counterexample.and_then(|setup| run.query_for(&setup));
     match format {
         Format::Text => {
-            let summary = SearchSummary::new(&params, &bounds, &found);
+            let summary = SearchSummary::new(run, bounds, &found);
             let last =
-                found.query().map_or(summary.bounds, |query| format!("locksim run '{query}'"));
+                counterexample.map_or(summary.bounds, |query| format!("locksim run '{query}'"));
             plain(&format!(
                 "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
                 summary.asked,
@@ -305,8 +308,8 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),
-                "bounds": bounds_in_words(&Scope::new(&params, bounds)),
-                "counterexample": found.query(),
+                "bounds": bounds_in_words(run, bounds),
+                "counterexample": counterexample,
             });
             format!("{json:#}")
         }
@@ -314,7 +317,7 @@ fn search(query: &Query, bounds: Bounds, budget: u64, format: Format) -> String 
 }
 
 /// The spinner draws on standard error, and only if that is a terminal.
-fn finish_with_progress(mut search: Search) -> Findings {
+fn finish_with_progress(mut search: Search) -> SearchResult {
     let spinner = ProgressBar::new_spinner();
     while search.advance(100_000) {
         if spinner.elapsed() > PATIENCE {
@@ -328,5 +331,5 @@ fn finish_with_progress(mut search: Search) -> Findings {
         }
     }
     spinner.finish_and_clear();
-    search.findings()
+    search.result()
 }

@@ -8,11 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use locksim_model::{
-    ClientId, ClientRules, Duration, EventKind, Fault, GaveUp, Setup, Skip, Start, Time, Trace,
-    WorkloadKind,
+    ClientId, Duration, EventKind, Fault, GaveUp, Setup, Skip, Start, Time, Trace, WorkloadKind,
 };
 use locksim_params::library::Message;
-use locksim_params::{Params, Query};
+use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
 
 /// How many of the model's runs a real one is compared with, where chance plays a part.
@@ -24,7 +23,7 @@ pub const REPEAT: usize = 3;
 /// How far a real time may lie outside the model's times. It was fixed before the first run.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
     // A leader writes only twice a second, and its renewals drift.
-    Duration::from_millis(if workload.keeps_lock() { 1_000 } else { 500 })
+    Duration::from_millis(if workload.is_leader() { 1_000 } else { 500 })
 }
 
 /// A link, and all its real runs.
@@ -58,8 +57,8 @@ pub struct Case {
 
 impl Case {
     /// The settings of its link.
-    pub fn params(&self) -> Params {
-        Query::parse(&self.query).0.params.settled()
+    pub fn resolved(&self) -> Resolved {
+        *Query::parse(&self.query).0.run()
     }
 
     /// Whether it has been carried out often enough with the program of this hash.
@@ -206,7 +205,7 @@ pub struct Timeline(BTreeMap<char, BTreeMap<Action, u64>>);
 impl Timeline {
     /// Sums up a log that is in order of time. This serves real runs and the model's alike.
     pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
-        let (mut timeline, mut holder, leads) = (Timeline::default(), None, workload.keeps_lock());
+        let (mut timeline, mut holder, leads) = (Timeline::default(), None, workload.is_leader());
         let (mut turns, mut late_writes) = (BTreeMap::new(), 0);
         for (at, (client, action)) in log {
             let (times, turn) =
@@ -234,14 +233,13 @@ impl Timeline {
     }
 
     /// The model's run, begun `shift` later. That moves it against the ticks of the service.
-    fn of_model(params: Params, library: ClientRules, shift: Duration, seconds: u64) -> Timeline {
+    fn of_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
         let later = |_, fault: Fault| match fault.start {
             Start::At(at) => Some(fault.starting(Start::At(at + shift))),
             Start::After { .. } => Some(fault),
         };
-        let (starts, faults) = (params.starts.later(shift), params.faults.filter_map(later));
-        let events =
-            Trace::of(Setup { library, ..Params { starts, faults, ..params }.setup() }).events;
+        let faults = setup.faults.filter_map(later);
+        let events = Trace::of(setup.delayed(shift).with_faults(faults)).events;
         let mut due = [Time::ZERO; ClientId::MOST];
         let log = events.into_iter().filter_map(|event| {
             let mut at = event.at;
@@ -267,7 +265,7 @@ impl Timeline {
             };
             Some(((at - shift).as_micros() / 1_000, (client.letter(), action)))
         });
-        Timeline::of(params.workload, log.take_while(|(at, _)| *at < seconds * 1_000))
+        Timeline::of(setup.workload.kind(), log.take_while(|(at, _)| *at < seconds * 1_000))
     }
 
     /// Whether A had the lock until its write, or until the end if it leads.
@@ -303,15 +301,15 @@ pub struct Prediction {
 
 impl Prediction {
     /// Runs the first `seconds` of a setup, with every seed.
-    pub fn of(params: &Params, seconds: u64) -> Prediction {
-        Prediction::sample(params, seconds, SEEDS)
+    pub fn of(setup: &Setup, seconds: u64) -> Prediction {
+        Prediction::sample(setup, seconds, SEEDS)
     }
 
     /// Nobody knows where a real server is in its round of ticks, so the runs begin all over it.
     /// In half of them the library is as lucky as it can be.
-    pub(super) fn sample(params: &Params, seconds: u64, seeds: u32) -> Prediction {
+    pub(super) fn sample(setup: &Setup, seconds: u64, seeds: u32) -> Prediction {
         const PHASES: u32 = 8;
-        let (setup, cycle) = (params.setup(), params.profile().cycle);
+        let cycle = setup.profile().cycle;
         let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
             let library = if (seed / PHASES).is_multiple_of(2) {
                 setup.library
@@ -319,14 +317,14 @@ impl Prediction {
                 setup.library.best_case()
             };
             let shift = cycle * (seed % PHASES).into() / PHASES.into();
-            Timeline::of_model(Params { seed, ..*params }, library, shift, seconds)
+            Timeline::of_model(Setup { seed, library, ..*setup }, shift, seconds)
         });
         // The model takes the latest timer, and a real one can be on time.
         let lateness =
-            if params.has_renewals() { setup.library.renewal_delay() } else { Duration::ZERO };
+            if setup.has_renewals() { setup.library.renewal_delay() } else { Duration::ZERO };
         Prediction {
             timelines: timelines.collect(),
-            tolerance: tolerance(params.workload) + lateness,
+            tolerance: tolerance(setup.workload.kind()) + lateness,
         }
     }
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use locksim_params::library::Language;
-use locksim_params::{Keyword, Params};
+use locksim_params::{Keyword, Resolved};
 use sha2::{Digest as _, Sha256};
 
 /// A program that is ready to be built.
@@ -24,7 +24,8 @@ impl Sources {
     /// # Errors
     ///
     /// If a file below `root`, the project's folder, cannot be read, or the library has no program.
-    pub fn of(root: &Path, params: &Params) -> io::Result<Sources> {
+    pub fn of(root: &Path, run: &Resolved) -> io::Result<Sources> {
+        let params = run.params();
         let clients = root.join("crates/conformance/clients");
         let (folder, language, filled) = match params.library() {
             None => (clients.join(params.service.word()), Language::Python, None),

@@ -4,7 +4,6 @@
 //! system randomness. A run is a function of its [`Setup`]: `Trace::of(setup)` always gives the
 //! same events. The facts about a run are a function of its events in turn.
 
-mod boundary;
 mod budget;
 mod client;
 mod clock;
@@ -14,6 +13,7 @@ mod event;
 mod event_queue;
 mod fault;
 mod judge;
+pub mod limits;
 mod liveness;
 mod message;
 mod monitor;
@@ -23,6 +23,7 @@ mod outcome;
 mod property;
 mod protocol;
 mod random;
+pub mod search;
 mod service;
 mod setup;
 mod storage;
@@ -32,7 +33,6 @@ mod what_if;
 mod workload;
 mod world;
 
-pub use boundary::{Boundaries, Boundary};
 pub use budget::Budget;
 pub use clock::Ppm;
 pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};

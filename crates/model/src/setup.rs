@@ -1,9 +1,11 @@
 //! What a run is made from.
 
+mod builder;
+
 use std::ops::Index;
 
 use super::clock::Ppm;
-use super::fault::FaultList;
+use super::fault::{Fault, FaultKind, FaultList};
 use super::node::ClientId;
 use super::outcome::Guarantee;
 use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, answer_timeout};
@@ -39,6 +41,9 @@ pub struct Setup {
     pub jitter: Duration,
     /// How much too fast or too slow a clock runs while it is set. `None`: it jumps.
     pub slew: Option<Ppm>,
+    /// The minimum downtime of a server that restarts without its keys. If it is longer than the
+    /// lease, every lock that the server has forgotten has expired when it comes back.
+    pub restart_delay: Duration,
     /// What goes wrong. A fault of a client or a server that does not take part has no effect.
     pub faults: FaultList,
     /// The seed of all random values.
@@ -163,8 +168,34 @@ impl Setup {
         let validity = profile.granted_lease.saturating_sub(profile.drift_allowance());
         let before_end =
             self.library.keys().renewal_threshold.map(|rest| validity.saturating_sub(rest));
-        let usual = || profile.interval.of(profile.granted_lease);
-        self.interval.or(before_end).unwrap_or_else(usual) + self.library.renewal_delay()
+        let before_end = before_end.filter(|_| self.interval.is_none());
+        before_end.unwrap_or_else(|| self.nominal_interval(profile.granted_lease))
+            + self.library.renewal_delay()
+    }
+
+    /// Returns the configured time between two renewals of `lease`, or else the service's usual one.
+    /// [`Setup::renewal_interval`] adds the behavior of the client library.
+    pub fn nominal_interval(&self, lease: Duration) -> Duration {
+        self.interval.unwrap_or_else(|| self.profile().interval.of(lease))
+    }
+
+    /// Returns whether any client renews its lease.
+    pub fn has_renewals(&self) -> bool {
+        self.clients.iter().any(|client| client.renewing != Renewing::Never)
+    }
+
+    /// Returns whether `fault` can happen to this service, and its target takes part in the run.
+    pub fn can_have(&self, fault: &Fault) -> bool {
+        fault.is_possible(&self.profile(), self.clients.count)
+    }
+
+    /// Returns `fault`, extended to the [`Setup::restart_delay`] if it makes a server forget its keys.
+    #[must_use]
+    pub fn with_restart_delay(&self, fault: Fault) -> Fault {
+        match matches!(fault.kind, FaultKind::Restart | FaultKind::Forget) {
+            true => fault.with_amount(fault.length().max(self.restart_delay)),
+            false => fault,
+        }
     }
 
     /// The deadline for a renewal, as set or as the usual library has it.
@@ -206,7 +237,7 @@ impl Setup {
         let can_lapse = |client: &ClientSetup| {
             let turn = client.work + self.workload.hold() + round_trip * 3;
             let silence = match client.renewing {
-                Renewing::Always if self.workload.kind().keeps_lock() => renewal,
+                Renewing::Always if self.workload.kind().is_leader() => renewal,
                 Renewing::Always => renewal.min(turn),
                 Renewing::UntilWrite | Renewing::Never => turn,
             };
@@ -255,7 +286,7 @@ impl Setup {
         LockOptions {
             lease: self.granted_lease(),
             waits: !workload.is_scheduled(),
-            until_cancelled: workload.keeps_lock(),
+            until_cancelled: workload.is_leader(),
             releases_when_cancelled: self.releases_at_shutdown,
             renews: self.clients[id].renewing != Renewing::Never,
             interval: self.renewal_interval(),

@@ -5,9 +5,8 @@ use super::judge::Judge;
 use super::outcome::{Ending, Outcome, RunEnd};
 use super::protocol::{LockOptions, Protocol};
 use super::service::Profile;
-use super::setup::{ClientSetup, Clients, Setup, Vigilance};
+use super::setup::{ClientSetup, Setup, Vigilance};
 use super::time::{Duration, Time};
-use super::workload::Workload;
 use super::world::World;
 
 /// How much more often an eager waiter asks.
@@ -42,19 +41,15 @@ impl WhatIf {
     }
 
     fn setup(self, mut setup: Setup) -> Setup {
-        match (self, &mut setup.workload) {
-            (WhatIf::Release, _) => setup.releases_at_shutdown = true,
-            (WhatIf::NoHold, Workload::Update { release, .. } | Workload::Cron { release, .. }) => {
-                release.hold = Duration::ZERO
+        match self {
+            WhatIf::Release => setup.releases_at_shutdown = true,
+            WhatIf::NoHold => setup.workload = setup.workload.without_hold(),
+            WhatIf::HoldOn => {
+                let vigilance = Vigilance::Library;
+                setup =
+                    setup.map_clients(|_, it| ClientSetup { checks_lease: false, vigilance, ..it });
             }
-            (WhatIf::HoldOn, _) => {
-                setup.clients = Clients::new(setup.clients.count(), |id| ClientSetup {
-                    checks_lease: false,
-                    vigilance: Vigilance::Library,
-                    ..setup.clients[id]
-                });
-            }
-            _ => {}
+            WhatIf::NoGrace | WhatIf::NoLockDelay | WhatIf::NoKeepalive | WhatIf::EagerWaiters => {}
         }
         setup
     }

@@ -81,11 +81,12 @@ impl World {
             }
         };
         let (options, hold) = (setup.lock_options(ClientId::A), setup.workload.hold());
+        let faults = setup.faults.filter_map(|_, it| Some(setup.with_restart_delay(it)));
         let mut world = World {
             constants: Arc::new(Constants { setup, profile, can_lapse: setup.can_lapse() }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
-            faults: Faults::new(&setup.faults, profile.finite_lease() + round, setup.last_start()),
+            faults: Faults::new(&faults, profile.finite_lease() + round, setup.last_start()),
             network: Network::new(setup.latency, setup.jitter),
             random: Random::new(setup.seed),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),

@@ -83,7 +83,7 @@ mod tests {
     fn the_chosen_comparison_is_recognised() {
         for link in ["", "service=redis", "service=redlock&scenario=clock-jump", "storage=fencing"]
         {
-            let query = Query::parse(link).0;
+            let query = *Query::parse(link).0;
             let before = Params { lease: locksim_model::Duration::from_secs(7), ..query.params };
             let service = Against::Service(other_service(query.params.service));
             for against in [Against::Check, service, Against::Before] {

@@ -1,10 +1,23 @@
-//! Links: the public interface of the page.
+//! URL parameters, scenarios and client libraries, resolved to a [`Setup`](locksim_model::Setup).
 //!
-//! The text after the question mark is the whole state. [`schema`] defines every key once, for
-//! parsing, printing, the documentation and the limits of the controls alike.
+//! The query string is the page's public interface and its whole state. [`schema`] defines every key
+//! once, for parsing, printing, the documentation and the ranges of the controls.
+//!
+//! [`Params`] has one unvalidated field for each key. Only [`Resolved`] has a setup, so validation
+//! cannot be skipped, and it converts the witnesses that the model finds back into query strings:
+//!
+//! ```
+//! use locksim_model::limits::Limits;
+//! use locksim_params::Query;
+//!
+//! let (query, notices) = Query::parse("service=redis&lease=10&work=4");
+//! assert!(notices.is_empty());
+//! let limits = Limits::of(query.run().setup());
+//! let witness = query.run().query_for(&limits.pause.witness).expect("it is within the ranges");
+//! assert_eq!(Query::parse(&witness).0.run().setup(), &limits.pause.witness);
+//! ```
 
 mod against;
-mod bounds;
 mod choices;
 mod comparison;
 pub mod faults;
@@ -20,13 +33,16 @@ pub mod presets;
 mod quiz;
 pub mod ranges;
 mod reader;
+mod resolved;
+mod resolved_query;
 mod scenario;
 pub mod schema;
+pub mod search;
 mod starts;
 mod validity;
+mod witness;
 
 pub use against::{Against, other_check, other_service, swapped};
-pub use bounds::{Bounds, Kinds};
 pub use choices::{
     ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
     Shutdown, TokenSource,
@@ -35,17 +51,20 @@ pub use comparison::Chain;
 pub use inquiry::{Ask, Details, Inquiry};
 pub use keyword::Keyword;
 pub use lengths::{FIRST_IN_MINUTES, in_units, parse_seconds};
-use locksim_model::{Duration, Policy, Setup};
+use locksim_model::{Duration, Policy};
 pub use notice::Notice;
 pub use options::{changed_options, options};
 pub use params::Params;
 pub use quiz::{Quiz, Subject};
 pub use reader::Reader;
+pub use resolved::Resolved;
+pub use resolved_query::ResolvedQuery;
+pub use scenario::PauseMeaning;
 pub use schema::controls::{Controls, PARTS, names as control_names};
 pub use schema::value::{Kind, Value};
 pub use schema::{KEYS, Key};
 pub use starts::Starts;
-pub use validity::{Conflict, Problem, policies};
+pub use validity::{Conflict, policies};
 
 use crate::library::LibraryId;
 
@@ -112,10 +131,10 @@ impl View {
     }
 }
 
-/// Everything that a link says.
+/// Everything that a query string says, before validation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Query {
-    /// The settings of the run as the link gives them; see [`Query::setup`].
+    /// The settings of the run as they were entered; see [`Query::resolve`].
     pub params: Params,
     /// How it is shown.
     pub view: View,
@@ -148,10 +167,15 @@ impl From<Params> for Query {
 }
 
 impl Query {
-    /// Reads the text of a query, with or without its question mark.
+    /// Parses and validates a query string, with or without its question mark.
     ///
     /// A key with a wrong value keeps its default and gets a notice. The other keys still count.
-    pub fn parse(text: &str) -> (Query, Vec<Notice>) {
+    pub fn parse(text: &str) -> (ResolvedQuery, Vec<Notice>) {
+        let (query, notices) = Query::read(text);
+        (query.resolve(), notices)
+    }
+
+    fn read(text: &str) -> (Query, Vec<Notice>) {
         let text = text.strip_prefix('?').unwrap_or(text);
         if text.len() > LONGEST {
             return (Query::default(), vec![Notice::TooLong]);
@@ -192,7 +216,7 @@ impl Query {
         // means it as an answer.
         let names_run = KEYS.iter().any(|key| key.is_of_run() && reader.was_given(key.name));
         if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
-            reader.query.params = Params::default().as_custom();
+            reader.query.params = *Resolved::default().to_custom().params();
         }
         let Reader { mut query, mut notices, .. } = reader;
         query.params.library = query.params.library().map(|it| it.id);
@@ -208,13 +232,8 @@ impl Query {
         (query, notices)
     }
 
-    /// The run that the query stands for.
-    pub fn setup(&self) -> Setup {
-        self.params.setup()
-    }
-
     /// The same query, with the settings that its runs really use.
-    pub fn settled(&self) -> Query {
+    fn settled(&self) -> Query {
         let compare = self.other().map(|other| other.params);
         Query { params: self.params.settled(), view: View { compare, ..self.view } }
     }
@@ -275,7 +294,7 @@ mod tests {
     #[test]
     fn an_empty_query_is_the_default_run() {
         for text in ["", "?", "&&", "?&="] {
-            assert_eq!(Query::parse(text), (Query::default(), Vec::new()), "{text}");
+            assert_eq!(Query::parse(text), (ResolvedQuery::default(), Vec::new()), "{text}");
         }
         assert_eq!(Query::default().print(), "");
     }
@@ -331,13 +350,13 @@ mod tests {
         let (query, notices) = Query::parse("service=redlock&storage=fencing");
         let (storage, service) = (Policy::Fencing, ServiceKind::Redlock);
         assert_eq!(notices, [Notice::Unavailable { storage, service }]);
-        assert_eq!(query.params.settled().storage, Policy::Any);
+        assert_eq!(query.run().params().storage, Policy::Any);
         assert_eq!(query.print(), "service=redlock");
     }
 
     #[test]
     fn a_query_that_is_too_long_is_not_read() {
         let long = "a".repeat(LONGEST + 1);
-        assert_eq!(Query::parse(&long), (Query::default(), vec![Notice::TooLong]));
+        assert_eq!(Query::parse(&long), (ResolvedQuery::default(), vec![Notice::TooLong]));
     }
 }

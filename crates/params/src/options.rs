@@ -1,6 +1,6 @@
 //! The settings that have no place of their own in the sentence above a picture.
 
-use super::{KEYS, Key, Params, Query, schema};
+use super::{KEYS, Key, Query, Resolved, schema};
 
 /// What the sentence has a control for.
 static IN_SENTENCE: [&Key; 9] = [
@@ -22,8 +22,8 @@ pub fn options() -> impl Iterator<Item = &'static Key> {
 
 /// The options that matter for a run and do not have their default, with its library and the times
 /// at which its clients start.
-pub fn changed_options(params: &Params) -> impl Iterator<Item = &'static Key> + use<> {
-    let query = Query::from(params.settled());
+pub fn changed_options(run: &Resolved) -> impl Iterator<Item = &'static Key> + use<> {
+    let query = Query::from(*run.params());
     let keys = [&schema::LIBRARY].into_iter().chain(options()).chain([&schema::STARTS]);
     keys.filter(move |key| (key.matters)(&query.params) && (key.get)(&query) != key.default())
 }

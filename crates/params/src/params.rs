@@ -14,7 +14,7 @@ use super::starts::Starts;
 use crate::library_id::LibraryId;
 
 /// What a link can set, each value on its own. A value that makes no difference now is kept, since
-/// it may after another choice. [`Params::setup`] makes a run of them.
+/// it may after another choice. [`Params::resolve`] makes a run of them.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Params {
     /// The library of the clients. It counts only with its own service: see [`Params::library`].
@@ -137,11 +137,11 @@ impl Default for Params {
             faults: FaultList::default(),
             job: JobOfA::Same,
             starts: Starts::default(),
-            tick: Duration::from_secs(2),
+            tick: ZooKeeper::DEFAULT_TICK,
             max_session: None,
             lockdelay: None,
-            nodes: 5,
-            retry: Duration::from_millis(200),
+            nodes: Redlock::DEFAULT_NODES,
+            retry: Polling::DEFAULT.retry,
             tries: None,
             once: false,
             token: TokenSource::None,
@@ -150,7 +150,7 @@ impl Default for Params {
             recheck: true,
             clock: ClockSetting::Step,
             slew: Ppm::new(500),
-            lag: Duration::from_millis(100),
+            lag: Redis::DEFAULT_LAG,
             sequencer: SequencerCheck::Observed,
             restart: Restart::Prompt,
             workload: WorkloadKind::Update,
@@ -162,8 +162,7 @@ impl Default for Params {
             shutdown: Shutdown::Auto,
             dbtime: false,
             pool: Pool::Session,
-            // Linux waits two hours, and then sends nine probes (`tcp(7)`).
-            keepalive: Duration::from_secs(7_200 + 9 * 75),
+            keepalive: Postgres::DEFAULT_KEEPALIVE,
             unlucky: false,
         }
     }
@@ -232,7 +231,7 @@ impl Params {
     }
 
     /// The rules of the lock service.
-    pub fn profile(&self) -> Profile {
+    pub(crate) fn profile(&self) -> Profile {
         self.lock_service().profile()
     }
 
@@ -278,20 +277,10 @@ impl Params {
         }
     }
 
-    /// The time between two renewals of a lease.
-    pub fn interval_for(&self, lease: Duration) -> Duration {
-        self.interval.unwrap_or_else(|| self.profile().interval.of(lease))
-    }
-
     /// Whether any holder renews its lease.
-    pub fn has_renewals(&self) -> bool {
+    pub(crate) fn has_renewals(&self) -> bool {
         self.renewal() != Renewal::Off
             || self.job_of_a() == JobOfA::Renews && self.profile().expires()
-    }
-
-    /// Whether `pause` is the length of A's work.
-    pub fn is_pause_work(&self) -> bool {
-        matches!(self.job_of_a(), JobOfA::Works | JobOfA::Renews)
     }
 
     /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its

@@ -106,7 +106,7 @@ impl Preset {
             return Params { pause: Duration::from_secs(14), ..usual };
         }
         let found = VALUES.iter().find(|it| (it.0, it.1) == (self.workload, self.scenario));
-        found.map_or(usual, |(.., link)| Query::parse(link).0.params)
+        found.map_or(usual, |(.., link)| Query::read(link).0.params)
     }
 }
 
@@ -190,7 +190,7 @@ pub fn usual(service: ServiceKind) -> Params {
         | ServiceKind::Chubby
         | ServiceKind::Postgres => "",
     };
-    Params { service, ..Query::parse(link).0.params }
+    Params { service, ..Query::read(link).0.params }
 }
 
 /// Switches a run to a service and its usual values. Workload, scenario and the run's own values stay.

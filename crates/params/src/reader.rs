@@ -87,7 +87,7 @@ impl Reader {
     /// Checks whether the values go together. Call it once all of them are read.
     pub fn check(&mut self) {
         let given = self.query;
-        let (mut used, problems) = given.params.resolve();
+        let (mut used, problems) = given.params.validate();
         for problem in problems {
             self.notices.extend(match problem {
                 // A value outside its range was not read.

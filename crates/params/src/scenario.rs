@@ -24,6 +24,23 @@ const INTO_TERM: Duration = Duration::from_secs(2);
 /// The shortest work of a leader. Without it, a leader could write endlessly in no time.
 const LEAST_UPDATE: Duration = Duration::from_millis(100);
 
+/// What the key `pause` is the duration of. That depends on the scenario.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PauseMeaning {
+    /// A process pause of client A.
+    Pause,
+    /// The work of client A.
+    Work,
+    /// The delay of A's write.
+    Delay,
+    /// A network partition between A and the lock service.
+    Partition,
+    /// An outage of the lock service.
+    Outage,
+    /// The scheduler skew between A and B.
+    Skew,
+}
+
 impl Params {
     /// Whether a client that is shut down releases its lock.
     fn releases_at_shutdown(&self) -> bool {
@@ -44,35 +61,47 @@ impl Params {
         }
     }
 
-    /// How long a server has to stay away for all keys that it has forgotten to be over.
-    pub fn after_a_lease(&self) -> Duration {
-        (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
-    }
-
-    /// How long a server without its memory stays away at the least.
-    fn least_absence(&self) -> Duration {
+    /// Returns the minimum downtime of a server that has lost its keys: with `restart=delayed`, long
+    /// enough for all of them to expire.
+    fn restart_delay(&self) -> Duration {
         match self.restart {
-            Restart::Prompt => Duration::ZERO,
-            Restart::Delayed => self.after_a_lease(),
+            Restart::Delayed if self.has_option(ServiceOption::Restart) => {
+                (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
+            }
+            Restart::Delayed | Restart::Prompt => Duration::ZERO,
         }
     }
 
-    /// A fault that lasts for at least that long, if it makes servers forget their keys.
-    fn kept_away(&self, fault: Fault) -> Fault {
-        let forgets = matches!(fault.kind, FaultKind::Restart | FaultKind::Forget);
-        match forgets && self.has_option(ServiceOption::Restart) {
-            true => fault.with_amount(fault.length().max(self.least_absence())),
-            false => fault,
+    /// Returns what the key `pause` is the duration of, or `None` if the scenario does not use it.
+    pub fn pause_meaning(&self) -> Option<PauseMeaning> {
+        match self.scenario {
+            Scenario::Pause | Scenario::CheckPause => Some(PauseMeaning::Pause),
+            Scenario::Overrun => Some(PauseMeaning::Work),
+            Scenario::Delay => Some(PauseMeaning::Delay),
+            Scenario::Partition => Some(PauseMeaning::Partition),
+            Scenario::Outage => Some(PauseMeaning::Outage),
+            Scenario::Late => Some(PauseMeaning::Skew),
+            Scenario::Custom => match self.job {
+                JobOfA::Works | JobOfA::Renews => Some(PauseMeaning::Work),
+                JobOfA::Same | JobOfA::Checks => None,
+            },
+            Scenario::Normal
+            | Scenario::Crash
+            | Scenario::ClockJump
+            | Scenario::Failover
+            | Scenario::Hang
+            | Scenario::Stop
+            | Scenario::Revoke => None,
         }
     }
 
-    /// The run that these parameters stand for. It [settles](Params::settled) them first.
-    pub fn setup(&self) -> Setup {
-        let params = self.settled().configured_by_library();
+    /// Returns the run that these validated parameters stand for.
+    pub(crate) fn expand(&self) -> Setup {
+        let params = self.configured_by_library();
         let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =
             params;
         let release = Release { unlock: params.unlock, hold: params.hold };
-        Setup {
+        let setup = Setup {
             service: params.lock_service(),
             workload: match params.workload {
                 WorkloadKind::Update => Workload::Update { release, retries },
@@ -88,9 +117,11 @@ impl Params {
             latency,
             jitter,
             slew: (params.clock == ClockSetting::Slew).then_some(params.slew),
+            restart_delay: params.restart_delay(),
             faults: params.scenario_faults(),
             seed,
-        }
+        };
+        setup.with_faults(setup.faults.filter_map(|_, it| Some(setup.with_restart_delay(it))))
     }
 
     fn storage_check(&self) -> Check {
@@ -112,7 +143,7 @@ impl Params {
             JobOfA::Same | JobOfA::Checks => self.work,
             JobOfA::Works | JobOfA::Renews => self.pause,
         };
-        let leads = self.workload.keeps_lock();
+        let leads = self.workload.is_leader();
         // A program hears bad news only from its renewals.
         let program = self.library().filter(|_| self.has_renewals()).map(|it| it.vigilance);
         ClientSetup {
@@ -138,9 +169,9 @@ impl Params {
         }
     }
 
-    /// The same run as a custom one, whose faults can be changed one by one.
-    pub fn as_custom(&self) -> Params {
-        let mut params = self.settled();
+    /// Returns the parameters of the scenario `custom` that expand to `setup`, as these do.
+    pub(crate) fn spell_out_scenario(&self, setup: &Setup) -> Params {
+        let mut params = *self;
         params.job = params.job_of_a();
         params.starts =
             params.starts.with(ClientId::B, params.start_of(ClientId::B).since(Time::ZERO));
@@ -150,7 +181,7 @@ impl Params {
         if let Protocol::Keys(rules) = params.profile().protocol {
             params.lag = rules.lag.unwrap_or(params.lag);
         }
-        params.faults = self.setup().faults;
+        params.faults = setup.faults;
         (params.scenario, params.down) = (Scenario::Custom, Params::default().down);
         params
     }
@@ -183,7 +214,7 @@ impl Params {
             Scenario::Partition => {
                 in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
             }
-            Scenario::Outage => in_work(self.kept_away(params.down.lasting(length))),
+            Scenario::Outage => in_work(params.down.lasting(length)),
             Scenario::Hang => for_good(Hang),
             Scenario::Stop => for_good(Stop),
             Scenario::Revoke => for_good(Revoke),
@@ -195,13 +226,9 @@ impl Params {
                 Failover::Election | Failover::Promotion => {
                     Fault::new(FailsOver, Target::Service, Extent::Instant)
                 }
-                Failover::Restart => Fault::new(
-                    Restart,
-                    last,
-                    Extent::For(QUICK_RESTART.max(params.least_absence())),
-                ),
+                Failover::Restart => Fault::new(Restart, last, Extent::For(QUICK_RESTART)),
             }),
-            Scenario::Custom => params.faults.filter_map(|_, fault| Some(self.kept_away(fault))),
+            Scenario::Custom => params.faults,
         }
     }
 

@@ -21,7 +21,7 @@ use crate::Keyword;
 use crate::library_id::{self, LibraryId};
 
 /// An older name for `storage`, with `on` for `fencing` and `off` for `any`.
-pub(crate) const FENCING: &str = "fencing";
+pub const FENCING: &str = "fencing";
 
 /// The key for another run that is shown beside this one, written as its differences from it.
 pub const COMPARE: &str = "compare";
@@ -68,6 +68,20 @@ impl Key {
     /// changes to the faults set `job`. `workload` is chosen with its scenario.
     pub fn has_control(&self) -> bool {
         self.is_of_run() && ![JOB.name, STARTS.name, WORKLOAD.name].contains(&self.name)
+    }
+}
+
+impl Params {
+    /// Returns the value of a key of the run.
+    pub fn get(&self, key: &Key) -> Value {
+        (key.get)(&Query::from(*self))
+    }
+
+    /// Sets a key of the run. A value of another kind than the key's is ignored.
+    pub fn set(&mut self, key: &Key, value: Value) {
+        let mut query = Query::from(*self);
+        (key.set)(&mut query, value);
+        *self = query.params;
     }
 }
 
@@ -153,7 +167,7 @@ keys! {
         |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Word(NO_EXPIRY), Value::Length),
         |value: Value| value.length().or(Some(Duration::FOREVER));
     PAUSE "pause" as "Pause": Kind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
-        has_length, params.pause, Value::Length, Value::length;
+        |params| params.pause_meaning().is_some(), params.pause, Value::Length, Value::length;
     DOWN "down" as "While the service is down": Kind::Choice(OutageForm::WORDS),
         "The form of the outage in the scenario `outage`: requests hang until the client’s timeout, they are refused at once, or the servers restart and forget what they had not stored.",
         |params| params.scenario == Scenario::Outage, params.down, word(OutageForm::word), from_word(OutageForm::from_word);
@@ -321,26 +335,6 @@ fn has_restart(params: &Params) -> bool {
         | Scenario::Stop
         | Scenario::Revoke
         | Scenario::Late => false,
-    }
-}
-
-fn has_length(params: &Params) -> bool {
-    match params.scenario {
-        Scenario::Pause
-        | Scenario::CheckPause
-        | Scenario::Overrun
-        | Scenario::Delay
-        | Scenario::Partition
-        | Scenario::Outage
-        | Scenario::Late => true,
-        Scenario::Normal
-        | Scenario::Crash
-        | Scenario::ClockJump
-        | Scenario::Failover
-        | Scenario::Hang
-        | Scenario::Stop
-        | Scenario::Revoke => false,
-        Scenario::Custom => params.is_pause_work(),
     }
 }
 

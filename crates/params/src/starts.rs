@@ -1,11 +1,8 @@
 //! When each client asks for the lock.
 
-use locksim_model::{ClientId, Duration, Time};
+use locksim_model::{ClientId, ClientSetup, Duration, Time};
 
 use super::ranges;
-
-/// How long after one client the next one asks by default.
-const STAGGER: Duration = Duration::from_millis(250);
 
 /// When each client asks for the lock, A to E, whether it takes part or not.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -23,9 +20,9 @@ impl Starts {
         self
     }
 
-    /// The same with all clients later by `by`, but none beyond its limit.
-    pub fn later(self, by: Duration) -> Starts {
-        Starts(self.0.map(|start| (start + by).min(*ranges::START.end())))
+    /// Returns the starts with none beyond its range.
+    pub(crate) fn clamped(self) -> Starts {
+        Starts(self.0.map(|start| start.min(*ranges::START.end())))
     }
 
     /// All of them, as times since the run began.
@@ -36,6 +33,6 @@ impl Starts {
 
 impl Default for Starts {
     fn default() -> Starts {
-        Starts([0, 1, 2, 3, 4].map(|place| STAGGER * place))
+        Starts([0, 1, 2, 3, 4].map(|place| ClientSetup::STAGGER * place))
     }
 }

@@ -42,6 +42,14 @@ pub enum Problem {
     Unavailable(Policy),
 }
 
+impl Problem {
+    /// Returns whether the run is still the one that was meant, because the setting that is dropped has
+    /// nothing to act on.
+    pub(crate) fn is_harmless(&self) -> bool {
+        matches!(self, Problem::Conflict(it) if ![Conflict::Lease, Conflict::Storage].contains(it))
+    }
+}
+
 /// What a storage can check of the writes of a workload. The sender of an e-mail has read nothing.
 pub fn policies(workload: WorkloadKind) -> &'static [Policy] {
     use Policy::*;
@@ -55,7 +63,7 @@ pub fn policies(workload: WorkloadKind) -> &'static [Policy] {
 
 impl Params {
     /// The parameters that a run really uses, and why any of them differs from these.
-    pub fn resolve(&self) -> (Params, Vec<Problem>) {
+    pub(crate) fn validate(&self) -> (Params, Vec<Problem>) {
         let mut params = self.clamped();
         let mut problems = Vec::from_iter((params != *self).then_some(Problem::OutOfRange));
         problems.extend(
@@ -77,16 +85,8 @@ impl Params {
 
     /// The parameters that a run really uses.
     #[must_use]
-    pub fn settled(&self) -> Params {
-        self.resolve().0
-    }
-
-    /// The settled parameters, if they still make the run that was meant: at the most, they lack a
-    /// setting that has nothing to act on.
-    pub fn checked(&self) -> Option<Params> {
-        let (params, problems) = self.resolve();
-        let is_idle = |problem: &Problem| matches!(problem, Problem::Conflict(it) if ![Conflict::Lease, Conflict::Storage].contains(it));
-        problems.iter().all(is_idle).then_some(params)
+    pub(crate) fn settled(&self) -> Params {
+        self.validate().0
     }
 
     /// Whether the service and the workload provide what the storage needs for a policy.
@@ -101,7 +101,7 @@ impl Params {
     }
 
     /// Whether the clients and servers that a fault needs take part.
-    pub fn has_place_for(&self, fault: &Fault) -> bool {
+    pub(crate) fn has_place_for(&self, fault: &Fault) -> bool {
         fault.is_possible(&self.profile(), self.clients)
     }
 
@@ -122,7 +122,7 @@ impl Params {
             latency: within(self.latency, ranges::LATENCY),
             jitter: within(self.jitter, ranges::LATENCY),
             faults: self.faults.filter_map(|_, it| ranges::allow(&it).then_some(it)),
-            starts: self.starts.later(Duration::ZERO),
+            starts: self.starts.clamped(),
             tick: within(self.tick, ranges::TICK),
             lockdelay: self.lockdelay.map(|it| within(it, ranges::LOCK_DELAY)),
             keepalive: within(self.keepalive, ranges::KEEPALIVE),

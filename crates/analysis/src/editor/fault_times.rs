@@ -3,12 +3,12 @@
 use locksim_model::{
     Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Time, World,
 };
-use locksim_params::{Params, ranges};
+use locksim_params::{Resolved, ranges};
 
 /// A run and its faults.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FaultTimes {
-    params: Params,
+    run: Resolved,
     /// The faults, and when each of them begins, if it does.
     faults: Vec<(Fault, Option<Time>)>,
     /// The faults that a reader can choose from.
@@ -19,13 +19,13 @@ pub struct FaultTimes {
 
 impl FaultTimes {
     /// Runs a link and notes when each of its faults begins.
-    pub fn of(params: Params) -> FaultTimes {
-        let faults = params.setup().faults;
+    pub fn of(run: &Resolved) -> FaultTimes {
+        let faults = run.setup().faults;
         let mut look = FaultObserver { begins: vec![None; faults.len()] };
-        let mut world = World::new(params.setup());
+        let mut world = World::new(*run.setup());
         while look.begins.contains(&None) && world.step(&mut look) {}
         let faults = faults.iter().copied().zip(look.begins).collect();
-        FaultTimes { params, faults, offered: all_possible(&params), most: FaultList::MOST }
+        FaultTimes { run: *run, faults, offered: all_possible(run), most: FaultList::MOST }
     }
 
     /// The same, but a reader can add only some kinds of faults, up to a number.
@@ -35,9 +35,9 @@ impl FaultTimes {
         FaultTimes { most, ..self }
     }
 
-    /// The settings of the run.
-    pub fn params(&self) -> &Params {
-        &self.params
+    /// Returns the run whose faults these are.
+    pub fn run(&self) -> &Resolved {
+        &self.run
     }
 
     /// Its faults, as a custom run lists them.
@@ -52,40 +52,46 @@ impl FaultTimes {
 
     /// The custom run with one more fault. `None`: the fault is not possible, or there is no room
     /// for it.
-    pub fn with(&self, fault: Fault) -> Option<Params> {
-        let params = self.params.as_custom();
-        let fits =
-            self.faults.len() < self.most && ranges::allow(&fault) && params.has_place_for(&fault);
-        Some(Params { faults: params.faults.with(fault).filter(|_| fits)?, ..params })
+    pub fn with(&self, fault: Fault) -> Option<Resolved> {
+        let setup = self.run.setup();
+        let fits = self.faults.len() < self.most && ranges::allow(&fault) && setup.can_have(&fault);
+        setup.faults.with(fault).filter(|_| fits).map(|faults| self.with_faults(faults))
+    }
+
+    /// Returns the custom run that has `faults` in place of its own.
+    pub fn with_faults(&self, faults: FaultList) -> Resolved {
+        self.run.to_custom().edit(|params| params.faults = faults)
     }
 
     /// The custom run without one of the faults.
-    pub fn without(&self, place: usize) -> Params {
-        let mut params = self.params.as_custom();
-        params.faults = params.faults.filter_map(|index, fault| (index != place).then_some(fault));
-        params
+    pub fn without(&self, place: usize) -> Resolved {
+        self.with_faults(
+            self.run.setup().faults.filter_map(|index, fault| (index != place).then_some(fault)),
+        )
     }
 
     /// The custom run with one of the faults replaced.
-    pub fn replaced(&self, place: usize, by: Fault) -> Params {
-        let mut params = self.params.as_custom();
-        params.faults =
-            params.faults.filter_map(|index, fault| Some(if index == place { by } else { fault }));
-        params
+    pub fn replaced(&self, place: usize, by: Fault) -> Resolved {
+        self.with_faults(
+            self.run
+                .setup()
+                .faults
+                .filter_map(|index, fault| Some(if index == place { by } else { fault })),
+        )
     }
 }
 
 /// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
 /// effect.
-fn all_possible(params: &Params) -> Vec<Fault> {
-    let (second, setup) = (Duration::from_secs(1), params.setup());
+fn all_possible(run: &Resolved) -> Vec<Fault> {
+    let (second, setup) = (Duration::from_secs(1), run.setup());
     let mut faults = Vec::new();
     for &kind in FaultKind::ALL {
         for target in setup.targets(kind) {
             faults.extend(kind.rules().extents.iter().map(|&extent| {
                 let amount = match extent {
-                    Extent::By(_) => params.profile().finite_lease() + second,
-                    _ => params.pause.max(second),
+                    Extent::By(_) => setup.profile().finite_lease() + second,
+                    _ => run.params().pause.max(second),
                 };
                 Fault::new(kind, target, extent.with_amount(amount))
             }));

@@ -1,7 +1,7 @@
 //! A fault as a sentence with words that can be changed.
 
 use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, Node, Start, Target, Time};
-use locksim_params::Params;
+use locksim_params::Resolved;
 
 use super::fault_times::FaultTimes;
 
@@ -93,10 +93,10 @@ pub fn sentence(times: &FaultTimes, place: usize) -> Option<Sentence> {
 
 /// The run with one word of a fault changed. A beginning that is tied to a point of a client's job
 /// stays tied to it, unless the reader changes the time or the victim.
-pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Params {
-    let (params, now) = (times.params(), sentence(times, place));
+pub fn reworded(times: &FaultTimes, place: usize, word: Word) -> Resolved {
+    let (run, now) = (times.run(), sentence(times, place));
     let Some((&(fault, _), now)) = times.begun().nth(place).zip(now) else {
-        return *params;
+        return *run;
     };
     let free = Start::At(now.at.unwrap_or(Time::ZERO));
     let as_long = |new: &Fault| now.extent.amount().map_or(*new, |it| new.with_amount(it));

@@ -1,7 +1,8 @@
 //! What a run shows of the causes of a harm.
 
 use locksim_model::{
-    Budget, ClientId, Ended, EventKind, Fault, Outcome, Property, RenewMode, Setup, Target, Trace,
+    Budget, ClientId, Ended, EventKind, Fault, Outcome, Property, Protocol, RenewMode, Setup,
+    Target, Trace,
 };
 use locksim_params::{Key, schema};
 
@@ -65,8 +66,8 @@ pub enum CarelessRenewal {
 impl Blame {
     pub(super) fn of(run: &Run, harm: Property, causes: &[Cause], budget: &Budget) -> Blame {
         let is_masked = |fault: Fault| {
-            let rest = without(&run.params, &[Cause::Fault(fault)]);
-            causes.len() > 1 && Trace::within(rest.setup(), budget).events == run.trace.events
+            let rest = without(&run.resolved, &[Cause::Fault(fault)]);
+            causes.len() > 1 && Trace::within(*rest.setup(), budget).events == run.trace.events
         };
         let mut blame = Blame { struck: Vec::new(), masked: Vec::new() };
         for &cause in causes.iter().rev() {
@@ -135,8 +136,8 @@ pub fn careless_renewal(run: &Run) -> Option<CarelessRenewal> {
             let attempt = run.client_at(client, event.at);
             let is_revived =
                 attempt.lost.is_some_and(|lost| lost < event.at) && event.at < attempt.done;
-            let params = &run.params;
-            (is_revived && params.extend == RenewMode::Naive && (schema::EXTEND.matters)(params))
+            let protocol = run.setup().profile().protocol;
+            (is_revived && matches!(protocol, Protocol::Keys(it) if it.extend == RenewMode::Naive))
                 .then_some(CarelessRenewal::Revived(client))
         }
         _ => None,

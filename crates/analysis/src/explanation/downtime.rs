@@ -78,7 +78,7 @@ impl Downtime {
         };
         let matters = |saved: Duration| saved * 20 > length && saved >= LEAST_COST;
         let is_to_blame = |fault: &Fault| {
-            let world = World::new(without(&run.params, &[Cause::Fault(*fault)]).setup());
+            let world = World::new(*without(&run.resolved, &[Cause::Fault(*fault)]).setup());
             let onset = span.from + length.min(LEAST_COST);
             let has_begun_it = world.clone().idle_between(span.from, onset, budget).is_zero();
             // Any fault can change what a waiter draws, so a small saving proves nothing.

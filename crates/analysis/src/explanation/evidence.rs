@@ -199,7 +199,7 @@ fn overwrite(run: &Run, causes: &[Cause]) -> Option<Overwrite> {
     let replaced = run.saved.iter().rfind(|saved| saved.event < loss.event).unwrap_or(loss).write;
     let (writer, victim) = (loss.write.client, replaced.client);
     if let (Policy::Fencing, Some(old), Some(new)) =
-        (run.params.storage, replaced.token, loss.write.token)
+        (run.setup().check.policy(), replaced.token, loss.write.token)
     {
         return Some(Overwrite::Tokens { replaced: (victim, old), replacing: (writer, new) });
     }

@@ -169,7 +169,7 @@ impl Harmless {
                     .map(|it| it.id),
                 skipped: run.tries().find(|it| it.skipped.is_some()).map(|it| it.id),
             }
-        } else if run.workload().keeps_lock() {
+        } else if run.workload().is_leader() {
             Harmless::Led(leadership(run))
         } else if let Some(refusal) = run.conflict().or(run.refused.first()) {
             refused(run, *refusal)

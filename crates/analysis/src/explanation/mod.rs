@@ -10,7 +10,7 @@ pub use downtime::{Downtime, Holdup};
 pub use evidence::{Evidence, FreeLock, Luck, Overwrite, Price, Stranded};
 pub use harmless::{Calm, Fate, Harmless, Leadership, Sequel, Term};
 use locksim_model::{Budget, OutcomeClass, Property, Target};
-use locksim_params::{Params, Renewal, schema};
+use locksim_params::{Renewal, Resolved, schema};
 
 use super::diagnosis::{Cause, Diagnosis, Finding, diagnose_within};
 use super::run::Run;
@@ -68,7 +68,7 @@ pub fn explain_within(run: &Run, budget: &Budget) -> Option<Explanation> {
 }
 
 fn explanation(run: &Run, budget: &Budget) -> Explanation {
-    let diagnosis = diagnose_within(&run.params, &run.trace, budget);
+    let diagnosis = diagnose_within(&run.resolved, &run.trace, budget);
     let Diagnosis { class, findings } = &diagnosis;
     let worst = findings.iter().find(|it| it.harm.severity() == *class);
     let main = match worst {
@@ -77,7 +77,7 @@ fn explanation(run: &Run, budget: &Budget) -> Explanation {
             // A fault at a fixed time needs work that lasts until then. That is no reason to miss a job.
             conditions
                 .retain(|it| !finding.harm.is_liveness() || *it != Cause::Setting(&schema::WORK));
-            conditions.retain(|it| is_worth_naming(&run.params, it) && !causes.contains(it));
+            conditions.retain(|it| is_worth_naming(&run.resolved, it) && !causes.contains(it));
             let conditions =
                 (!conditions.is_empty()).then(|| Blame::of(run, finding.harm, &conditions, budget));
             Account::Harm { case: case(run, finding, budget).into(), conditions }
@@ -91,7 +91,7 @@ fn explanation(run: &Run, budget: &Budget) -> Explanation {
     let counts = match run.workload().is_scheduled() {
         true => run.trace.outcome.missed > 0,
         false => {
-            run.workload().keeps_lock() && !run.trace.outcome.is_stuck()
+            run.workload().is_leader() && !run.trace.outcome.is_stuck()
                 || *class == OutcomeClass::Safe
         }
     };
@@ -129,11 +129,11 @@ fn takes_time(cause: &Cause) -> bool {
 
 /// Whether a reader would be misled without this condition. The verdict has the lease and the number
 /// of a client's servers anyway.
-fn is_worth_naming(params: &Params, condition: &Cause) -> bool {
+fn is_worth_naming(run: &Resolved, condition: &Cause) -> bool {
     match *condition {
         Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
         Cause::Setting(key) if key == &schema::RENEW => {
-            matches!(params.as_custom().renew, Renewal::Off | Renewal::Work)
+            matches!(run.to_custom().params().renew, Renewal::Off | Renewal::Work)
         }
         Cause::Setting(key) => {
             [&schema::WORK, &schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key)

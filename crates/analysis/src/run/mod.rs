@@ -12,7 +12,7 @@ use locksim_model::{
     ClientId, Duration, Ended, EventKind, Policy, Proof, Property, Route, Setup, Time, Token,
     Topic, Trace, WorkloadKind, Write,
 };
-use locksim_params::Params;
+use locksim_params::{Params, Resolved};
 pub use parts::{
     Arrival, Casualty, ClientAttempt, ClockSet, DelayedMessage, Interval, Overlap, Partition,
     Refused, Saved, ServerKey, ServiceFault, ServiceFaultKind, Turn,
@@ -29,8 +29,8 @@ pub const NEVER: Time = Time::NEVER;
 pub struct Run {
     /// Whether it has only what A knows: see [`Run::veiled`].
     pub is_veiled: bool,
-    /// The settled parameters of its link.
-    pub params: Params,
+    /// The validated URL parameters of the run.
+    pub resolved: Resolved,
     /// What the model made of them.
     pub trace: Trace,
     /// The clients, from A on.
@@ -64,14 +64,18 @@ pub struct Run {
 }
 
 impl Run {
-    /// Runs what a link says, and sorts the events.
-    pub fn of(params: Params) -> Run {
-        let params = params.settled();
-        Run::from_trace(params, Trace::of(params.setup()))
+    /// Simulates a run, and sorts its events.
+    pub fn of(resolved: &Resolved) -> Run {
+        Run::from_trace(resolved, Trace::of(*resolved.setup()))
     }
 
-    /// Sorts the events of a run that was made with these settled parameters.
-    pub fn from_trace(params: Params, trace: Trace) -> Run {
+    /// Returns the URL parameters, for code that shows or edits them. [`Run::setup`] has the facts.
+    pub fn params(&self) -> &Params {
+        self.resolved.params()
+    }
+
+    /// Sorts the events of a run that was made with these parameters.
+    pub fn from_trace(resolved: &Resolved, trace: Trace) -> Run {
         let (mut clients, mut later) = (Vec::new(), Vec::new());
         for id in trace.setup.client_ids() {
             let (first, others) = events::client(id, &trace);
@@ -81,8 +85,8 @@ impl Run {
         let work_overlaps = work_overlaps(&trace);
         let mut run = Run {
             is_veiled: false,
-            end: events::end(&trace, params.scenario),
-            params,
+            end: events::end(&trace, resolved.params().scenario),
+            resolved: *resolved,
             clients,
             later,
             turns: events::turns(&trace),
@@ -174,9 +178,10 @@ impl Run {
 
     /// Whether a lock ended because TCP keepalive gave up on its holder.
     pub fn has_keepalive_timeout(&self) -> bool {
+        let keepalive = self.setup().profile().keepalive();
         self.turns.iter().filter(|turn| turn.why == Some(Ended::Disconnected)).any(|turn| {
             let mut cuts = self.tries().filter(|it| it.id == turn.client).flat_map(|it| &it.cuts);
-            cuts.any(|cut| cut.span.from + self.params.keepalive == turn.span.to)
+            cuts.any(|cut| cut.span.from + keepalive == turn.span.to)
         })
     }
 
@@ -219,15 +224,14 @@ impl Run {
         let decisive = [self.refused.first().map(|it| it.write), self.loss().map(|it| it.write)];
         let mut all = self.arrivals();
         all.retain(|it| {
-            !self.workload().keeps_lock() || it.is_slow || decisive.contains(&Some(it.write))
+            !self.workload().is_leader() || it.is_slow || decisive.contains(&Some(it.write))
         });
         all
     }
 
     /// Whether a write took much longer than messages do.
     pub fn is_slow(&self, write: &Write, arrived: Time) -> bool {
-        let params = &self.params;
-        let usual = (params.latency + params.jitter) * 3;
+        let usual = self.setup().longest_trip() * 3;
         arrived.since(write.sent) > usual.max(Duration::from_millis(300))
     }
 

@@ -1,6 +1,6 @@
 //! What each client found when it read the file.
 
-use locksim_model::{ClientId, Duration, Event, EventKind, Policy, Time, Token, Version};
+use locksim_model::{Check, ClientId, Duration, Event, EventKind, Time, Token, Version};
 
 use super::{NEVER, Run};
 
@@ -24,25 +24,25 @@ pub struct Read {
 impl Run {
     /// The reads, in the order in which they were heard.
     pub(super) fn find_reads(&self) -> Vec<Read> {
-        let params = &self.params;
-        let shows_token = params.fence_reads && params.storage == Policy::Fencing;
+        let setup = self.setup();
+        let shows_token = matches!(setup.check, Check::Fencing { on_reads: true, .. });
         let read = |event: &Event| {
             let EventKind::Read { version, .. } = event.kind else { return None };
             let client = self.client_at(event.client()?, event.at);
             let saves = self.saved.partition_point(|saved| saved.version <= version);
             let (last, next) = (self.saved[..saves].last(), self.saved.get(saves));
             // The storage reports no reads. The version tells between which saves this one was.
-            let served = (event.at - params.latency)
+            let served = (event.at - setup.latency)
                 .min(next.map_or(NEVER, |next| next.at - Duration::from_micros(1)))
                 .max(last.map_or(Time::ZERO, |last| last.at));
             // An answer that waited for its client was given right after the client had the lock.
-            let has_waited = next.is_some_and(|next| next.at + params.latency < event.at);
-            let soonest = (client.got? + params.latency).max(last.map_or(Time::ZERO, |it| it.at));
+            let has_waited = next.is_some_and(|next| next.at + setup.latency < event.at);
+            let soonest = (client.got? + setup.latency).max(last.map_or(Time::ZERO, |it| it.at));
             Some(Read {
                 client: client.id,
                 served: if has_waited { served.min(soonest) } else { served },
                 heard: event.at,
-                version: (params.storage == Policy::Conditional).then_some(version),
+                version: (setup.check == Check::Version).then_some(version),
                 parts: last.map(|last| last.parts.clone()).unwrap_or_default(),
                 token: client.turn.and_then(|turn| self.turns[turn].token).filter(|_| shows_token),
             })

@@ -9,11 +9,11 @@ impl Run {
     /// Only what A's program does and hears, without the other clients, the faults, or what A's library
     /// does unasked. The time of a freeze is left out, until A next looks at its clock.
     ///
-    /// Its `params` have only what A is configured with. Its outcome is blank.
+    /// Its parameters have only what A is configured with. Its outcome is blank.
     #[must_use]
     pub fn veiled(&self) -> Run {
-        let Params { service, workload, storage, fence_reads, lease, every, .. } = self.params;
-        let params = Params {
+        let Params { service, workload, storage, fence_reads, lease, every, .. } = *self.params();
+        let resolved = Params {
             service,
             workload,
             storage,
@@ -22,7 +22,8 @@ impl Run {
             every,
             scenario: Scenario::Normal,
             ..Params::default()
-        };
+        }
+        .resolve();
 
         let readings: Vec<Time> =
             self.events_of_a().filter(|it| reads_clock(it.kind)).map(|it| it.at).collect();
@@ -35,7 +36,7 @@ impl Run {
         };
         let events: Vec<Event> = self.events_of_a().filter_map(known).collect();
         let end = events.last().map_or(Time::ZERO, |event| event.at).max(events::SHORTEST);
-        let trace = Trace { setup: params.setup(), events, end, outcome: Outcome::default() };
+        let trace = Trace { setup: *resolved.setup(), events, end, outcome: Outcome::default() };
         let (mut a, mut later) = events::client(ClientId::A, &trace);
         later.iter_mut().chain([&mut a]).for_each(|attempt| attempt.find_loss(&[]));
 
@@ -45,7 +46,7 @@ impl Run {
         });
         Run {
             is_veiled: true,
-            params,
+            resolved,
             clients: vec![a, events::client(ClientId::B, &trace).0],
             later,
             reads: reads.collect(),
@@ -71,7 +72,8 @@ impl Run {
     /// An event of A as its program knows it, if it does.
     fn as_known(&self, kind: EventKind) -> Option<EventKind> {
         use EventKind::*;
-        let checked = |token: Option<_>| token.filter(|_| self.params.storage == Policy::Fencing);
+        let checked =
+            |token: Option<_>| token.filter(|_| self.setup().check.policy() == Policy::Fencing);
         Some(match kind {
             Acquired { token, .. } => {
                 Acquired { token: checked(token), value: None, until: Time::NEVER }

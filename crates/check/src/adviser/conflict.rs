@@ -1,7 +1,7 @@
 //! What to do if no settings meet all needs.
 
 use locksim_model::Duration;
-use locksim_params::{Params, ranges};
+use locksim_params::{Params, Resolved, ranges};
 
 use super::demand::{Demand, Need};
 use super::propose::{least_wait, propose, within_wait};
@@ -26,12 +26,12 @@ pub struct WayOut {
     /// The check with those needs, and with the settings as they are now.
     pub query: CheckQuery,
     /// The settings that this check proposes.
-    pub lock: Params,
+    pub lock: Resolved,
 }
 
 impl WayOut {
     fn of(query: CheckQuery) -> Option<WayOut> {
-        Some(WayOut { query, lock: propose(query.run(), Demand::of(&query))? })
+        Some(WayOut { query, lock: propose(&query.run(), Demand::of(&query))? })
     }
 }
 
@@ -64,11 +64,11 @@ impl Conflict {
         let closest = closest(lock, demand);
         let patient = with_longer_wait(query).map(|it| (Need::Wait, it));
         let roomy = patient.or_else(|| Some((Need::Period, with_longer_period(query)?)));
-        let modest = closest.and_then(|it| with_less_to_survive(*query, it));
+        let modest = closest.and_then(|it| with_less_to_survive(*query, &it));
         let need = match roomy {
             Some((Need::Period, _)) if demand.skew < demand.freeze => Need::Freeze,
             Some((Need::Period, _)) => Need::Skew,
-            _ => closest.and_then(|it| demand.first_unmet(it)).unwrap_or(Need::Wait),
+            _ => closest.and_then(|it| demand.first_unmet(&it)).unwrap_or(Need::Wait),
         };
         Conflict {
             need,
@@ -79,9 +79,9 @@ impl Conflict {
 }
 
 /// The settings within the wait whose worst need comes closest to being met.
-fn closest(lock: Params, demand: Demand) -> Option<Params> {
-    let shortfall = |it: &Params| {
-        let pairs = demand.lengths().into_iter().zip(demand.reached_by(*it, demand).lengths());
+fn closest(lock: Resolved, demand: Demand) -> Option<Resolved> {
+    let shortfall = |it: &Resolved| {
+        let pairs = demand.lengths().into_iter().zip(demand.reached_by(it, demand).lengths());
         let percent = |(wanted, got): (Duration, Duration)| {
             100 - (got.as_millis() * 100).checked_div(wanted.as_millis()).unwrap_or(100)
         };
@@ -93,7 +93,7 @@ fn closest(lock: Params, demand: Demand) -> Option<Params> {
 }
 
 pub(super) fn with_longer_wait(query: &CheckQuery) -> Option<WayOut> {
-    let wait = least_wait(query.run(), Demand::of(query))?;
+    let wait = least_wait(&query.run(), Demand::of(query))?;
     let wait = Some(round_up(wait)).filter(|it| ranges::FAULT.contains(it))?;
     WayOut::of(CheckQuery { needs: query.needs.with(Length::Wait, Some(wait)), ..*query })
 }
@@ -106,12 +106,12 @@ fn with_longer_period(query: &CheckQuery) -> Option<WayOut> {
 }
 
 /// Lowers each need that some settings do not meet to what they achieve.
-fn with_less_to_survive(mut query: CheckQuery, lock: Params) -> Option<WayOut> {
+fn with_less_to_survive(mut query: CheckQuery, lock: &Resolved) -> Option<WayOut> {
     let work = query.needs.work;
     for _ in Length::ALL {
         let demand = Demand::of(&query);
         let Some(need) = demand.first_unmet(lock) else { break };
-        let limit = demand.measure(need, lock).limit.length.unwrap_or_default();
+        let limit = demand.measure(need, lock).limit.duration.unwrap_or_default();
         // Work and skew leave room for the freeze, as far as they can.
         let shared = if matches!(need, Need::Work | Need::Skew) {
             demand.freeze.min(limit / 2)

@@ -1,12 +1,12 @@
 //! The needs as numbers, and the runs that decide whether a lock meets them.
 
-use locksim_analysis::limits::{
-    Disruption, Holder, Limit, NoLimit, covers, has_too_many_renewals, is_due_again, latest_timer,
-    longest_outage, longest_overlap, longest_takeover, longest_work, notice_delay, patience,
-    stops_in_time, with_late_timer,
+use locksim_model::limits::{
+    Disruption, Limit, NoLimit, ToleranceSearch, acquire_timeout, covers, failover_time,
+    has_too_many_renewals, hold_ends_in_period, leader_overlap, max_work, outage_tolerance,
+    pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap, with_skew,
 };
-use locksim_model::{ClientId, Duration, Fault, OutageForm, Protocol, Start, Time};
-use locksim_params::{Params, keyword_enum, ranges, schema};
+use locksim_model::{ClientId, Duration, Fault, OutageForm, Protocol, Setup, Start, Time};
+use locksim_params::{Resolved, keyword_enum, ranges};
 
 use crate::query::{CheckQuery, Length};
 
@@ -53,15 +53,14 @@ impl Need {
     }
 
     /// Whether it counts for a lock.
-    pub(super) fn applies_to(self, lock: &Params) -> bool {
+    pub(super) fn applies_to(self, lock: &Setup) -> bool {
+        let workload = lock.workload.kind();
         match self {
             Need::Rules | Need::Freeze | Need::Outage | Need::Wait => true,
-            Need::Work => !lock.workload.keeps_lock(),
-            Need::Tries => {
-                lock.tries.is_some() && !lock.workload.repeats() && (schema::TRIES.matters)(lock)
-            }
-            Need::Period | Need::Skew => lock.workload.is_scheduled(),
-            Need::Cut => lock.workload.keeps_lock(),
+            Need::Work => !workload.is_leader(),
+            Need::Tries => lock.profile().max_attempts().is_some() && !workload.repeats(),
+            Need::Period | Need::Skew => workload.is_scheduled(),
+            Need::Cut => workload.is_leader(),
         }
     }
 }
@@ -75,13 +74,24 @@ pub struct Finding {
     pub is_met: bool,
     /// What they achieve. A need without a length has `Unbounded` if it is met, and else `Impossible`.
     pub limit: Limit,
+    /// The run from which the witness of the limit is derived.
+    base: Resolved,
 }
 
 impl Finding {
-    pub(super) fn whether(is_met: bool, witness: Params) -> Finding {
-        let length = Err(if is_met { NoLimit::Unbounded } else { NoLimit::Impossible });
-        Finding { demanded: None, is_met, limit: Limit { length, witness } }
+    /// Returns the finding for a need without a duration.
+    pub(super) fn whether(is_met: bool, base: Resolved, witness: Setup) -> Finding {
+        Finding { demanded: None, is_met, limit: whether(is_met, witness), base }
     }
+
+    /// Returns the URL parameters of the limit's witness, or `None` if no URL can express it.
+    pub fn witness(&self) -> Option<Resolved> {
+        self.base.reproduce(&self.limit.witness)
+    }
+}
+
+fn whether(is_met: bool, witness: Setup) -> Limit {
+    Limit { duration: Err(if is_met { NoLimit::Unbounded } else { NoLimit::Impossible }), witness }
 }
 
 /// The lengths that a lock has to cope with. Those that do not count for it are zero.
@@ -102,7 +112,7 @@ pub fn with_margin(length: Duration) -> Duration {
 
 /// The forms of outage in which settings make a difference. A server that restarts without its memory has lost
 /// every lock, and some clients give up when their requests are refused.
-fn outage_forms(lock: &Params) -> &'static [OutageForm] {
+fn outage_forms(lock: &Resolved) -> &'static [OutageForm] {
     match gives_up_when_refused(lock) {
         true => &[OutageForm::Hang],
         false => &[OutageForm::Hang, OutageForm::Refuse],
@@ -110,13 +120,14 @@ fn outage_forms(lock: &Params) -> &'static [OutageForm] {
 }
 
 /// Whether a holder soon takes its lock for lost if requests are refused, whatever its settings.
-pub fn gives_up_when_refused(lock: &Params) -> bool {
-    let has_deadline = lock.library.is_some_and(|it| it.params().deadline.is_some());
-    let is_suspended = lock.workload.keeps_lock()
-        && lock.setup().library.sessions().suspends_leadership
+pub fn gives_up_when_refused(lock: &Resolved) -> bool {
+    let setup = lock.setup();
+    let has_deadline = lock.params().library.is_some_and(|it| it.params().deadline.is_some());
+    let is_suspended = setup.workload.kind().is_leader()
+        && setup.library.sessions().suspends_leadership
         && !has_deadline;
     is_suspended
-        || matches!(lock.profile().protocol, Protocol::Sessions(rules) if rules.patience.is_some())
+        || matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.patience.is_some())
 }
 
 impl Demand {
@@ -143,7 +154,7 @@ impl Demand {
     }
 
     /// The first need that a lock does not meet with a margin, if the others have none.
-    pub fn tightest(self, lock: Params) -> Option<Need> {
+    pub fn tightest(self, lock: &Resolved) -> Option<Need> {
         let more = self.with_margin();
         let alone = [
             (Need::Work, Demand { work: more.work, ..self }),
@@ -156,63 +167,65 @@ impl Demand {
     }
 
     /// How much of a need is demanded. `None` if it has no length, or if any will do.
-    fn of_need(self, need: Need, lock: &Params) -> Option<Duration> {
+    fn of_need(self, need: Need, lock: &Setup) -> Option<Duration> {
         match need {
             Need::Work => Some(self.work),
             // After a crash, or an outage that swallows the release, the lock stays for a whole lease.
             Need::Tries => {
                 let fault = self.freeze.max(lock.profile().finite_lease() + self.outage);
-                Some(self.work * u64::from(lock.clients - 1) + fault)
+                Some(self.work * u64::from(lock.clients.count() - 1) + fault)
             }
             Need::Skew => Some(self.skew),
             Need::Freeze => Some(self.freeze),
             Need::Outage => Some(self.outage).filter(|it| !it.is_zero()),
             Need::Wait => self.wait,
-            Need::Cut => Some(notice_delay(lock)),
+            Need::Cut => Some(unavoidable_overlap(lock)),
             Need::Rules | Need::Period => None,
         }
     }
 
     /// The run of a lock with this work.
-    pub fn run(self, lock: Params) -> Params {
-        if lock.workload.keeps_lock() { lock } else { Params { work: self.work, ..lock } }
-            .as_custom()
+    pub fn run(self, lock: &Resolved) -> Resolved {
+        let is_leader = lock.setup().workload.kind().is_leader();
+        if is_leader { *lock } else { lock.edit(|params| params.work = self.work) }.to_custom()
     }
 
-    /// Holds a lock against one need, at the worst moment.
-    pub fn measure(self, need: Need, lock: Params) -> Finding {
-        let run = self.run(lock);
-        let whether = |holds, witness| Finding::whether(holds, witness).limit;
+    /// Checks a lock against one need, at the worst moment.
+    pub fn measure(self, need: Need, lock: &Resolved) -> Finding {
+        let base = self.run(lock);
+        let run = base.setup();
         let limit = match need {
-            Need::Rules => whether(run.broken_rule().is_none(), run),
-            _ if has_too_many_renewals(&run) => {
-                Limit { length: Err(NoLimit::Unknown), witness: run }
+            Need::Rules => whether(base.params().broken_rule().is_none(), *run),
+            _ if has_too_many_renewals(run) => {
+                Limit { duration: Err(NoLimit::Unknown), witness: *run }
             }
-            Need::Work => longest_work(run),
-            Need::Tries => patience(run),
-            Need::Period => whether(is_due_again(run), with_late_timer(run, Duration::ZERO)),
-            Need::Skew => latest_timer(run),
+            Need::Work => max_work(run),
+            Need::Tries => acquire_timeout(run),
+            Need::Period => whether(hold_ends_in_period(run), with_skew(run, Duration::ZERO)),
+            Need::Skew => skew_tolerance(run),
             Need::Freeze => self.longest_freeze(run),
             Need::Outage => {
-                let limits = outage_forms(&run).iter().map(|&form| longest_outage(run, form));
-                limits.min_by_key(Limit::rank).unwrap_or(whether(true, run))
+                let limits = outage_forms(&base).iter().map(|&form| outage_tolerance(run, form));
+                limits.min_by_key(Limit::rank).unwrap_or(whether(true, *run))
             }
-            Need::Wait => longest_takeover(run),
-            Need::Cut => longest_overlap(run),
+            Need::Wait => failover_time(run),
+            Need::Cut => leader_overlap(run),
         };
-        let demanded = self.of_need(need, &run);
+        let demanded = self.of_need(need, run);
         let is_met = match (demanded, need.is_harm()) {
-            (most, true) => limit.length.is_ok_and(|it| most.is_none_or(|most| it <= most)),
-            (Some(least), false) => covers(limit.length, least),
-            (None, false) => need == Need::Outage || limit.length == Err(NoLimit::Unbounded),
+            (most, true) => limit.duration.is_ok_and(|it| most.is_none_or(|most| it <= most)),
+            (Some(least), false) => covers(limit.duration, least),
+            (None, false) => need == Need::Outage || limit.duration == Err(NoLimit::Unbounded),
         };
-        Finding { demanded, is_met, limit }
+        Finding { demanded, is_met, limit, base }
     }
 
     /// A client that is frozen when its timer is due is late too.
-    fn longest_freeze(self, run: Params) -> Limit {
-        let of_holder = Holder::new(run, Disruption::Freeze).limit().0;
-        let Some(Ok(late)) = run.workload.is_scheduled().then(|| latest_timer(run).length) else {
+    fn longest_freeze(self, run: &Setup) -> Limit {
+        let of_holder = pause_tolerance(run);
+        let Some(Ok(late)) =
+            run.workload.kind().is_scheduled().then(|| skew_tolerance(run).duration)
+        else {
             return of_holder;
         };
         let length = if late < self.skew {
@@ -220,51 +233,54 @@ impl Demand {
         } else {
             Ok(late.saturating_sub(self.skew))
         };
-        let of_timer =
-            Limit { length, witness: self.with_frozen_timer(run, length.unwrap_or_default()) };
+        let of_timer = Limit {
+            duration: length,
+            witness: self.with_frozen_timer(run, length.unwrap_or_default()),
+        };
         std::cmp::min_by_key(of_holder, of_timer, Limit::rank)
     }
 
     /// The run of a job in which B's timer is late, and B is frozen then.
-    pub fn with_frozen_timer(self, run: Params, length: Duration) -> Params {
+    pub fn with_frozen_timer(self, run: &Setup, length: Duration) -> Setup {
         let freeze = Fault::pause(ClientId::B, length).starting(Start::At(Time::ZERO + self.skew));
-        let run = with_late_timer(run, self.skew);
-        if length.is_zero() { run } else { Params { faults: [freeze].into(), ..run } }
+        let run = with_skew(run, self.skew);
+        if length.is_zero() { run } else { run.with_faults([freeze]) }
     }
 
     /// The first need that a lock does not meet.
-    pub fn first_unmet(self, lock: Params) -> Option<Need> {
+    pub fn first_unmet(self, lock: &Resolved) -> Option<Need> {
         let counts = |need: &Need| {
-            need.applies_to(&lock) && (*need != Need::Outage || !self.outage.is_zero())
+            need.applies_to(lock.setup()) && (*need != Need::Outage || !self.outage.is_zero())
         };
         Need::ALL.iter().copied().filter(counts).find(|&need| !self.measure(need, lock).is_met)
     }
 
-    pub fn is_met_by(self, lock: Params) -> bool {
+    pub fn is_met_by(self, lock: &Resolved) -> bool {
         self.is_survived_by(lock) && self.first_unmet(lock).is_none()
     }
 
     /// Whether a holder keeps its lock, by a quick test. It does not try shorter faults, though one can be
     /// worse if it ends during a reconnect.
-    pub fn is_survived_by(self, lock: Params) -> bool {
-        let run = self.run(lock);
-        let survives = |disruption, length| Holder::new(run, disruption).survives(length);
-        let mut forms = outage_forms(&run).iter().filter(|_| !self.outage.is_zero());
+    pub fn is_survived_by(self, lock: &Resolved) -> bool {
+        let run = *self.run(lock).setup();
+        let survives =
+            |disruption, length| ToleranceSearch::new(&run, disruption).tolerates(length);
+        let mut forms = outage_forms(lock).iter().filter(|_| !self.outage.is_zero());
         !has_too_many_renewals(&run)
-            && survives(Disruption::Freeze, self.freeze)
+            && survives(Disruption::Pause, self.freeze)
             && forms.all(|&form| survives(Disruption::Outage(form), self.outage))
     }
 
     /// Whether the work goes on soon enough after a crash.
-    pub fn is_quick(self, lock: Params) -> bool {
+    pub fn is_quick(self, lock: &Resolved) -> bool {
         self.measure(Need::Wait, lock).is_met
     }
 
     /// How much of this demand a lock copes with, with the work and the skew of `base`.
-    pub fn reached_by(self, lock: Params, base: Demand) -> Demand {
+    pub fn reached_by(self, lock: &Resolved, base: Demand) -> Demand {
         let reached = |need: Need, wanted: Duration| {
-            let counts = need.applies_to(&lock) && !wanted.is_zero();
-            let limit = counts.then(|| base.measure(need, lock).limit.length);
+            let counts = need.applies_to(lock.setup()) && !wanted.is_zero();
+            let limit = counts.then(|| base.measure(need, lock).limit.duration);
             limit.map_or(
                 wanted,
                 |it| if covers(it, wanted) { wanted } else { it.unwrap_or_default() },
@@ -286,8 +302,9 @@ impl Demand {
 }
 
 /// Whether the library accepts the settings, and a leader that is cut off stops in time.
-pub fn is_sound(lock: Params) -> bool {
-    lock.broken_rule().is_none()
-        && !has_too_many_renewals(&lock)
-        && (!lock.workload.keeps_lock() || stops_in_time(lock.as_custom()))
+pub fn is_sound(lock: &Resolved) -> bool {
+    let setup = lock.setup();
+    lock.params().broken_rule().is_none()
+        && !has_too_many_renewals(setup)
+        && (!setup.workload.kind().is_leader() || steps_down_in_time(setup))
 }

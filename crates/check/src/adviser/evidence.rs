@@ -1,8 +1,10 @@
 //! The runs that an answer shows: one fault with the present and the proposed settings, and what is left.
 
-use locksim_analysis::limits::{Disruption, Holder, Loss, longest_overlap, with_late_timer};
-use locksim_model::{ClientId, Duration, OutageForm, Outcome, Policy, Property};
-use locksim_params::{Params, Scenario, Starts, ranges};
+use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, leader_overlap, with_skew};
+use locksim_model::{
+    Check, ClientId, ClientSetup, Duration, OutageForm, Outcome, Policy, Property, Setup,
+};
+use locksim_params::{Params, Resolved, Scenario};
 use locksim_view::Resource;
 
 use super::demand::{Demand, Finding, Need, gives_up_when_refused};
@@ -11,77 +13,102 @@ use crate::query::{CheckQuery, with_events_of};
 /// How many random waits of the next leader are tried, for a run that shows two leaders.
 const SEEDS: u32 = 24;
 
-/// The run in which a need is put to the test, at the worst moment for these settings.
-pub fn trial(need: Need, lock: Params, demand: Demand) -> Params {
-    let run = demand.run(lock);
-    let limit = || demand.measure(need, lock).limit;
-    let strike = |disruption, length| {
-        let struck = Holder::new(run, disruption).longest().1.with(disruption, length);
-        // The limits let a leader write seldom, since that saves steps.
-        if run.workload.keeps_lock() {
-            Params { work: run.work, abort_on_lease_loss: run.abort_on_lease_loss, ..struck }
-        } else {
-            struck
+/// A run that supports a statement of the answer.
+#[derive(Clone, Copy, PartialEq, Debug)]
+#[expect(clippy::large_enum_variant, reason = "an answer has only a few, and most have a URL")]
+pub enum Evidence {
+    /// A run that a URL can express.
+    Linked(Resolved),
+    /// A run with a value outside the range of its URL key.
+    Unlinked(Setup),
+}
+
+impl Evidence {
+    pub(super) fn of(base: &Resolved, witness: Setup) -> Evidence {
+        base.reproduce(&witness).map_or(Evidence::Unlinked(witness), Evidence::Linked)
+    }
+
+    /// Returns the run.
+    pub fn setup(&self) -> &Setup {
+        match self {
+            Evidence::Linked(run) => run.setup(),
+            Evidence::Unlinked(setup) => setup,
         }
-    };
-    match need {
-        Need::Rules => run,
-        Need::Work if run.profile().is_pooled() => Params { work: run.work, ..limit().witness },
-        // A timer that fires during the work finds the lock free, if the lease is over by then.
-        Need::Work if run.workload.is_scheduled() => {
-            let late = (run.profile().finite_lease() + run.work) / 2;
-            let late = if late < run.every {
-                late
-            } else {
-                run.starts.of(ClientId::B).since(run.starts.of(ClientId::A))
-            };
-            Params { work: run.work, ..with_late_timer(run, late) }
+    }
+
+    /// Returns the run's URL parameters, if it has any.
+    pub fn linked(&self) -> Option<&Resolved> {
+        match self {
+            Evidence::Linked(run) => Some(run),
+            Evidence::Unlinked(_) => None,
         }
-        Need::Work => run,
-        Need::Tries if Outcome::of(run.setup()).dropped.is_empty() => {
-            Params { scenario: Scenario::Crash, ..run }
-        }
-        Need::Tries => run,
-        Need::Period => Params { work: run.work.min(run.hold / 4), ..limit().witness },
-        Need::Skew => {
-            Params { work: run.work.min(demand.skew / 2), ..with_late_timer(run, demand.skew) }
-        }
-        Need::Freeze => {
-            let late = demand.with_frozen_timer(run, demand.freeze);
-            let is_too_late =
-                run.workload.is_scheduled() && Outcome::of(late.setup()).duplicates > 0;
-            if is_too_late { late } else { strike(Disruption::Freeze, demand.freeze) }
-        }
-        Need::Outage => {
-            let form = limit().witness.faults.first().and_then(|it| OutageForm::of(it.kind));
-            strike(Disruption::Outage(form.unwrap_or(OutageForm::Hang)), demand.outage)
-        }
-        Need::Wait if run.profile().has_lease() => {
-            Params { scenario: Scenario::Crash, tries: None, ..run }
-        }
-        Need::Wait => limit().witness,
-        Need::Cut => with_two_leaders(Params { work: run.work, ..limit().witness }),
     }
 }
 
+/// The run in which a need is put to the test, at the worst moment for these settings.
+pub fn trial(need: Need, lock: &Resolved, demand: Demand) -> Evidence {
+    let base = demand.run(lock);
+    let (run, workload) = (*base.setup(), base.setup().workload);
+    let work = run.longest_work();
+    let witness = || demand.measure(need, lock).limit.witness;
+    let disrupted = |disruption, duration| {
+        let worst = ToleranceSearch::new(&run, disruption).worst_injection().lasting(duration);
+        // The limits let a leader write rarely, since that saves steps.
+        match workload.kind().is_leader() {
+            true => worst.map_clients(|id, it| ClientSetup { start: it.start, ..run.clients[id] }),
+            false => worst,
+        }
+    };
+    let crash = || base.edit(|params| params.scenario = Scenario::Crash);
+    let setup = match need {
+        Need::Work if run.profile().is_pooled() => witness().with_work(work),
+        // A timer that fires during the work finds the lock free, if the lease has expired by then.
+        Need::Work if let Some(period) = workload.period() => {
+            let skew = (run.profile().finite_lease() + work) / 2;
+            let usual = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
+            with_skew(&run, if skew < period { skew } else { usual }).with_work(work)
+        }
+        Need::Tries if Outcome::of(run).dropped.is_empty() => return Evidence::Linked(crash()),
+        Need::Rules | Need::Work | Need::Tries => run,
+        Need::Period => witness().with_work(work.min(workload.hold() / 4)),
+        Need::Skew => with_skew(&run, demand.skew).with_work(work.min(demand.skew / 2)),
+        Need::Freeze => {
+            let late = demand.with_frozen_timer(&run, demand.freeze);
+            let is_too_late = workload.kind().is_scheduled() && Outcome::of(late).duplicates > 0;
+            if is_too_late { late } else { disrupted(Disruption::Pause, demand.freeze) }
+        }
+        Need::Outage => {
+            let form = witness().faults.first().and_then(|it| OutageForm::of(it.kind));
+            disrupted(Disruption::Outage(form.unwrap_or(OutageForm::Hang)), demand.outage)
+        }
+        Need::Wait if run.profile().has_lease() => {
+            return Evidence::Linked(crash().edit(|params| params.tries = None));
+        }
+        Need::Wait => witness(),
+        Need::Cut => with_two_leaders(witness().with_work(work)),
+    };
+    Evidence::of(&base, setup)
+}
+
 /// The same cut, with the waits of the next leader that make the two overlap most.
-fn with_two_leaders(run: Params) -> Params {
-    let seeds = 0..if run.setup().is_random() { SEEDS } else { 1 };
-    let runs = seeds.map(|seed| Params { seed, ..run });
-    runs.max_by_key(|it| Outcome::of(it.setup()).work_overlap).unwrap_or(run)
+fn with_two_leaders(run: Setup) -> Setup {
+    let seeds = 0..if run.is_random() { SEEDS } else { 1 };
+    let runs = seeds.map(|seed| Setup { seed, ..run });
+    runs.max_by_key(|it| Outcome::of(*it).work_overlap).unwrap_or(run)
 }
 
 /// The same events with other settings.
-pub fn replayed(run: Params, query: &CheckQuery) -> Params {
+pub fn replayed(run: &Resolved, query: &CheckQuery) -> Resolved {
+    let run = run.params();
     let lock = if run.workload == query.lock.workload { query.run() } else { query.update() };
     // A trial can have its own clients and network, and waiters that never give up.
-    let Params { clients, latency, jitter, .. } = run;
-    let tries = run.tries.and(lock.tries);
-    Params { clients, latency, jitter, tries, ..with_events_of(lock, &run) }.settled()
+    let Params { clients, latency, jitter, .. } = *run;
+    let tries = run.tries.and(lock.params().tries);
+    Params { clients, latency, jitter, tries, ..with_events_of(*lock.params(), run) }.resolve()
 }
 
 /// The run without a fault in which a check at the storage can show what it does. Only an update reads data.
-fn guarded_run(query: &CheckQuery) -> Params {
+fn guarded_run(query: &CheckQuery) -> Resolved {
     let sends = query.guards() == Resource::Effect
         && query.lock.workload.is_scheduled()
         && !query.lock.once;
@@ -94,10 +121,11 @@ fn guarded_run(query: &CheckQuery) -> Params {
 
 /// Whether what the lock guards is safe, with a run in which one fault would harm it without a check.
 pub fn guard(query: &CheckQuery) -> Finding {
-    let (run, is_met) = (guarded_run(query).as_custom(), query.is_guarded());
-    let exposed = if is_met { Params { storage: Policy::Any, ..run } } else { run };
-    let loss = Loss::of(exposed, Starts::default()).witness();
-    Finding::whether(is_met, Params { storage: run.storage, ..loss.unwrap_or(run) })
+    let (run, is_met) = (guarded_run(query), query.is_guarded());
+    let own = *run.setup();
+    let exposed = if is_met { Setup { check: Check::Nothing, ..own } } else { own };
+    let loss = DataLoss::of(&exposed).witness();
+    Finding::whether(is_met, run, Setup { check: own.check, ..loss.unwrap_or(own) })
 }
 
 /// Something that can go wrong though all needs are met.
@@ -113,23 +141,18 @@ pub enum Risk {
     Disconnect,
     /// The service loses a lock when it restarts.
     Restart,
-
     /// A job is skipped while the one before still runs.
     SkippedJobs,
 }
 
 /// The risks of a lock, each with a run that shows it.
-pub fn risks(lock: Params, demand: Demand) -> Vec<(Risk, Params)> {
-    let run = Params { storage: Policy::Any, ..demand.run(lock) }.settled();
-    let (lease, leads) = (run.profile().finite_lease(), run.workload.keeps_lock());
-    let with = |scenario, pause: Duration| Params {
-        scenario,
-        pause: pause.min(*ranges::PAUSE.end()),
-        ..run
-    };
+pub fn risks(lock: &Resolved, demand: Demand) -> Vec<(Risk, Evidence)> {
+    let base = demand.run(lock).edit(|params| params.storage = Policy::Any);
+    let (run, profile, workload) = (base.setup(), base.setup().profile(), base.setup().workload);
+    let with = |scenario, pause| Params { scenario, pause, ..*base.params() };
     let short = Duration::from_secs(1);
-    let outage =
-        |down| Params { down, work: run.work.max(short * 3), ..with(Scenario::Outage, short) };
+    let work = run.longest_work();
+    let outage = |down| Params { down, work: work.max(short * 3), ..with(Scenario::Outage, short) };
     let kept_for_ever = [Property::Stuck, Property::MissedJob];
     let lost = [
         Property::LostUpdate,
@@ -141,46 +164,46 @@ pub fn risks(lock: Params, demand: Demand) -> Vec<(Risk, Params)> {
     let tried: [(Risk, bool, Params, &[Property]); 5] = [
         (
             Risk::Hang,
-            run.has_renewals() || !run.profile().expires(),
+            run.has_renewals() || !profile.expires(),
             Params { tries: None, ..with(Scenario::Hang, short) },
             &kept_for_ever,
         ),
         (
             Risk::WorksOn,
-            run.has_renewals() && !run.workload.repeats(),
-            with(Scenario::Partition, lease * 2),
+            run.has_renewals() && !workload.kind().repeats(),
+            with(Scenario::Partition, profile.finite_lease() * 2),
             &lost,
         ),
         (
             Risk::Disconnect,
-            gives_up_when_refused(&run),
+            gives_up_when_refused(&base),
             Params { pause: short * 5, ..outage(OutageForm::Refuse) },
             &[Property::Stepdown],
         ),
         (
             Risk::Restart,
-            !run.profile().stores_locks(),
+            !profile.stores_locks(),
             with_prompt_timer(outage(OutageForm::Forget)),
             &lost,
         ),
         (
             Risk::SkippedJobs,
-            run.workload.is_scheduled() && run.work >= run.every,
-            run,
+            workload.period().is_some_and(|period| work >= period),
+            *base.params(),
             &[Property::MissedJob],
         ),
     ];
-    let shown = tried.into_iter().filter(|(_, may, run, harms)| {
-        *may && {
-            let outcome = Outcome::of(run.setup());
-            harms.iter().any(|it| it.is_in(&outcome))
-        }
+    let shown =
+        tried.into_iter().filter(|(_, may, ..)| *may).filter_map(|(risk, _, run, harms)| {
+            let run = run.resolve();
+            let outcome = Outcome::of(*run.setup());
+            harms.iter().any(|it| it.is_in(&outcome)).then_some((risk, Evidence::Linked(run)))
+        });
+    let overlap = workload.kind().is_leader().then(|| leader_overlap(run)).and_then(|it| {
+        let duration = it.duration.ok().filter(|it| !it.is_zero())?;
+        Some((Risk::LateStop(duration), Evidence::of(&base, it.witness.with_work(work))))
     });
-    let overlap = leads.then(|| longest_overlap(run)).and_then(|it| {
-        let length = it.length.ok().filter(|it| !it.is_zero())?;
-        Some((Risk::LateStop(length), Params { work: run.work, ..it.witness }))
-    });
-    shown.map(|(risk, _, run, _)| (risk, run)).chain(overlap).collect()
+    shown.chain(overlap).collect()
 }
 
 /// The same run, in which B asks when the servers are back. A job tries only once.

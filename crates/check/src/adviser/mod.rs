@@ -25,10 +25,10 @@ mod sizing;
 pub use conflict::{Conflict, WayOut};
 use demand::Demand;
 pub use demand::{Finding, Need, gives_up_when_refused};
-pub use evidence::Risk;
-use locksim_analysis::limits::{Disruption, Holder, has_too_many_renewals};
+pub use evidence::{Evidence, Risk};
+use locksim_model::limits::{has_too_many_renewals, pause_tolerance};
 use locksim_model::{Duration, Policy};
-use locksim_params::{KEYS, Params, Query, keyword_enum, schema};
+use locksim_params::{KEYS, Params, Resolved, keyword_enum, schema};
 use locksim_view::Resource;
 use propose::{has_margin, propose};
 
@@ -62,13 +62,13 @@ pub struct Advice {
     /// Whether the proposed settings have the whole margin.
     pub has_margin: bool,
     /// A run that shows the reason.
-    pub trial: Params,
-    /// The same events with the proposed settings, if those are others.
-    pub retrial: Option<Params>,
+    pub trial: Evidence,
+    /// The same events with the proposed settings, if those are others and the trial has a URL.
+    pub retrial: Option<Resolved>,
     /// Whether a check protects what the lock guards. `None` if that is only work.
     pub guard: Option<Guard>,
     /// What can still go wrong with the proposed settings, each with a run that shows it.
-    pub risks: Vec<(Risk, Params)>,
+    pub risks: Vec<(Risk, Evidence)>,
 }
 
 /// The most important thing to say about the present settings.
@@ -106,8 +106,8 @@ pub struct Guard {
 
 /// Checks a lock. Missing work counts as none: see [`CheckQuery::lacks_work`].
 pub fn advise(query: &CheckQuery) -> Advice {
-    let (now, demand, guarded) = (query.run(), Demand::of(query), with_check(query));
-    let proposed = propose(guarded.run(), demand).map(|it| with_run(guarded, it));
+    let (now, demand, guarded) = (&query.run(), Demand::of(query), with_check(query));
+    let proposed = propose(&guarded.run(), demand).map(|it| with_run(guarded, it.params()));
     let changed = proposed.filter(|it| it != query);
     let row = |&need: &Need| {
         let finding = demand.measure(need, now);
@@ -115,12 +115,12 @@ pub fn advise(query: &CheckQuery) -> Advice {
             need,
             now: finding,
             proposed: changed
-                .map(|it| demand.measure(need, it.run()))
+                .map(|it| demand.measure(need, &it.run()))
                 .or(proposed.map(|_| finding)),
         }
     };
     let needs: Vec<Assessment> =
-        Need::ALL.iter().filter(|it| it.applies_to(&now)).map(row).collect();
+        Need::ALL.iter().filter(|it| it.applies_to(now.setup())).map(row).collect();
     let reason = reason(query, &needs, changed.is_some());
     let guard = (query.guards() != Resource::Work).then(|| {
         let now = evidence::guard(query);
@@ -132,15 +132,18 @@ pub fn advise(query: &CheckQuery) -> Advice {
             let more = demand.with_margin();
             evidence::trial(more.first_unmet(now).unwrap_or(need), now, more)
         }
-        (Reason::Unguarded, Some(guard)) => guard.now.limit.witness,
+        (Reason::Unguarded, Some(guard)) => guard
+            .now
+            .witness()
+            .map_or(Evidence::Unlinked(guard.now.limit.witness), Evidence::Linked),
         (Reason::Unguarded | Reason::Holds, _) => evidence::trial(Need::Freeze, now, demand),
     };
-    let retrial = changed.map(|it| evidence::replayed(trial, &it));
+    let retrial = changed.zip(trial.linked()).map(|(it, trial)| evidence::replayed(trial, &it));
     Advice {
         query: *query,
         conflict: proposed.is_none().then(|| Conflict::of(query, &guarded)),
-        has_margin: proposed.is_some_and(|it| has_margin(it.run(), demand)),
-        risks: proposed.map(|it| evidence::risks(it.run(), demand)).unwrap_or_default(),
+        has_margin: proposed.is_some_and(|it| has_margin(&it.run(), demand)),
+        risks: proposed.map(|it| evidence::risks(&it.run(), demand)).unwrap_or_default(),
         proposed,
         reason,
         needs,
@@ -156,16 +159,15 @@ pub fn ample(length: Duration) -> Duration {
 }
 
 /// The run with the settings that the check proposes for it. Its storage stays as it is.
-pub fn settings_for(run: &Params) -> Option<Params> {
+pub fn settings_for(run: &Resolved) -> Option<Resolved> {
     let query = CheckQuery::of_run(run);
     // If the needs conflict, a longer wait is the way out that still survives what happens in the run.
-    let lock = propose(query.run(), Demand::of(&query))
+    let lock = propose(&query.run(), Demand::of(&query))
         .or_else(|| Some(conflict::with_longer_wait(&query)?.lock))?;
-    let mut changed = Query::from(*run);
-    for setting in changes(&query.run(), &lock) {
-        (setting.key.set)(&mut changed, setting.value(&lock));
-    }
-    Some(changed.params)
+    let settings = changes(query.run().params(), lock.params());
+    Some(run.edit(|params| {
+        settings.iter().for_each(|setting| params.set(setting.key, setting.value(lock.params())));
+    }))
 }
 
 /// The same, with a check at the storage that protects what the lock guards.
@@ -178,7 +180,7 @@ fn with_check(query: &CheckQuery) -> CheckQuery {
     let candidates = match query.guards() {
         Resource::Effect => [Some(with(Policy::Idempotent, own.fence_reads)), None],
         // A lock without a lease is a part of its database.
-        Resource::Data | Resource::Work if !own.profile().has_lease() => {
+        Resource::Data | Resource::Work if !query.run().setup().profile().has_lease() => {
             [Some(with(Policy::Transaction, own.fence_reads)), None]
         }
         Resource::Data | Resource::Work => [
@@ -194,9 +196,9 @@ fn with_check(query: &CheckQuery) -> CheckQuery {
 }
 
 /// The check with the settings of a run.
-fn with_run(query: CheckQuery, run: Params) -> CheckQuery {
+fn with_run(query: CheckQuery, run: &Params) -> CheckQuery {
     let Params { storage, work, .. } = query.lock;
-    CheckQuery { lock: Params { storage, work, ..run }, ..query }
+    CheckQuery { lock: Params { storage, work, ..*run }, ..query }
 }
 
 fn reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason {
@@ -205,7 +207,7 @@ fn reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason 
         let is_guess = row.need.length().is_some_and(|it| query.needs.get(it).is_none());
         match row.need {
             Need::Skew => is_guess,
-            Need::Freeze | Need::Outage => is_guess || row.now.limit.length.is_err(),
+            Need::Freeze | Need::Outage => is_guess || row.now.limit.duration.is_err(),
             Need::Rules | Need::Work | Need::Tries | Need::Period | Need::Wait | Need::Cut => false,
         }
     };
@@ -214,7 +216,7 @@ fn reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason 
         Some(row) => Reason::Fails(row.need),
         None if !query.is_guarded() => Reason::Unguarded,
         None if is_changed => {
-            Demand::of(query).tightest(query.run()).map_or(Reason::Holds, Reason::Tight)
+            Demand::of(query).tightest(&query.run()).map_or(Reason::Holds, Reason::Tight)
         }
         None => Reason::Holds,
     }
@@ -246,14 +248,14 @@ impl Advice {
 
     /// The lock with the remedies that cost nothing, and the settings that those change. The proposal has them
     /// already, unless its lock is kept.
-    pub fn free_remedies(&self) -> (Params, Vec<Setting>) {
+    pub fn free_remedies(&self) -> (Resolved, Vec<Setting>) {
         let lock = self.proposed.unwrap_or(self.query).run();
-        let safest = remedies::with_free_remedies(lock);
-        (safest, changes(&lock, &safest))
+        let safest = remedies::with_free_remedies(&lock);
+        (safest, changes(lock.params(), safest.params()))
     }
 
     /// The events of a run, with the proposed settings. `None` if the needs conflict.
-    pub fn replay(&self, run: Params) -> Option<Params> {
+    pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
         self.proposed.map(|it| evidence::replayed(run, &it))
     }
 
@@ -278,21 +280,25 @@ pub struct Tradeoff {
 pub fn tradeoffs(query: &CheckQuery) -> Vec<Tradeoff> {
     const POINTS: u64 = 8;
     let (lock, demand) = (query.run(), Demand::of(query));
-    let Some(own) = lock.profile().granted_lease.finite() else { return Vec::new() };
+    let Some(own) = lock.setup().granted_lease().finite() else { return Vec::new() };
     let with = |point| {
         let scaled = |length: Duration| length * 2 * point / POINTS;
-        let deadline = lock.setup().renewal_deadline().map(scaled);
-        sizing::with_lease(Params { deadline, ..lock }, scaled(own).max(Duration::from_secs(1)))
-            .settled()
+        let lock = lock.edit(|it| it.deadline = lock.setup().renewal_deadline().map(scaled));
+        sizing::with_lease(&lock, scaled(own).max(Duration::from_secs(1)))
     };
-    let point = |lock: Params| {
-        let run = demand.run(lock);
-        let freeze = Holder::new(run, Disruption::Freeze).limit().0;
+    let point = |lock: Resolved| {
         Some(Tradeoff {
-            lease: lock.profile().granted_lease.as_millis(),
-            freeze: freeze.length.unwrap_or_default().as_millis(),
-            wait: demand.measure(Need::Wait, lock).limit.length.ok()?.as_millis(),
+            lease: lock.setup().granted_lease().as_millis(),
+            freeze: pause_tolerance(demand.run(&lock).setup())
+                .duration
+                .unwrap_or_default()
+                .as_millis(),
+            wait: demand.measure(Need::Wait, &lock).limit.duration.ok()?.as_millis(),
         })
     };
-    (1..=POINTS).map(with).filter(|it| !has_too_many_renewals(it)).filter_map(point).collect()
+    (1..=POINTS)
+        .map(with)
+        .filter(|it| !has_too_many_renewals(it.setup()))
+        .filter_map(point)
+        .collect()
 }

@@ -1,100 +1,100 @@
 //! The remedies that are no length of a lease or a deadline.
 
-use locksim_analysis::limits::{is_done_once, is_due_again};
+use locksim_model::limits::{hold_ends_in_period, runs_once};
 use locksim_model::{Duration, ReleaseMode, RenewMode, Unlock};
-use locksim_params::{Params, Pool, Query, Renewal, schema};
+use locksim_params::{Params, Pool, Renewal, Resolved, schema};
 
 use super::demand::{Demand, Need};
 use super::round::{Lengths, SECOND};
 use crate::query::{Setting, offers, usual_lock};
 
 /// The lock with each remedy that does not depend on its lease.
-pub fn with_basics(lock: Params, demand: Demand) -> Params {
+pub fn with_basics(lock: &Resolved, demand: Demand) -> Resolved {
     let lock = with_free_remedies(lock);
-    if lock.workload.is_scheduled() {
-        return against_late_timers(lock, demand);
+    let setup = lock.setup();
+    if let Some(period) = setup.workload.period() {
+        return against_late_timers(&lock, period, demand);
     }
     // Without a deadline, only the leader's own clock can stop it in time.
-    let has_deadline = lock.setup().renewal_deadline().is_some();
-    let obeys =
-        lock.workload.keeps_lock() && !has_deadline && !demand.measure(Need::Cut, lock).is_met;
-    Params { abort_on_lease_loss: lock.abort_on_lease_loss || obeys, ..lock }
+    let obeys = setup.workload.kind().is_leader()
+        && setup.renewal_deadline().is_none()
+        && !demand.measure(Need::Cut, &lock).is_met;
+    lock.edit(|it| it.abort_on_lease_loss |= obeys)
 }
 
 /// The lock with the remedies that cost nothing, as far as its owner can set them.
-pub fn with_free_remedies(lock: Params) -> Params {
-    let safest = Query::from(Params {
-        pool: if lock.profile().is_pooled() { Pool::Session } else { lock.pool },
+pub fn with_free_remedies(lock: &Resolved) -> Resolved {
+    let own = lock.params();
+    let safest = Params {
+        pool: if lock.setup().profile().is_pooled() { Pool::Session } else { own.pool },
         dbtime: true,
         recheck: true,
         release: ReleaseMode::Safe,
         extend: RenewMode::Safe,
         unlock: Unlock::Confirmed,
-        ..lock
-    });
-    let mut query = Query::from(lock);
-    for key in schema::KEYS.iter().filter(|key| offers(&lock, key)) {
-        (key.set)(&mut query, (key.get)(&safest));
-    }
-    query.params
+        ..*own
+    };
+    let keys = schema::KEYS.iter().filter(|key| offers(own, key));
+    lock.edit(|params| keys.for_each(|key| params.set(key, safest.get(key))))
 }
 
 /// The job with a minimum hold, or with a lock for each period, if a late timer needs that.
-fn against_late_timers(lock: Params, demand: Demand) -> Params {
+fn against_late_timers(lock: &Resolved, period: Duration, demand: Demand) -> Resolved {
     let margin = demand.with_margin();
     // A hold that ends just as the next job is due would leave that job to chance.
-    let longest = lock.every * 9 / 10;
-    let with = |hold: Duration| Params { hold, lease: lock.lease.max(hold), ..lock };
-    let covers_all = |hold| is_done_once(with(hold), margin.skew + margin.freeze);
-    let own = if lock.hold < lock.every && is_due_again(with(lock.hold)) {
-        lock.hold
-    } else {
-        Duration::ZERO
-    };
+    let longest = period * 9 / 10;
+    let with =
+        |hold: Duration| *lock.edit(|it| (it.hold, it.lease) = (hold, it.lease.max(hold))).setup();
+    let covers_all = |hold| runs_once(&with(hold), margin.skew + margin.freeze);
+    let fits = |hold| hold_ends_in_period(&with(hold));
+    let own = Some(lock.setup().workload.hold())
+        .filter(|&it| it < period && fits(it))
+        .unwrap_or_default();
+    let with_hold = |hold| lock.edit(|it| it.hold = hold);
     if covers_all(own) {
-        return Params { hold: own, ..lock };
+        return with_hold(own);
     }
     let enough =
         Lengths::round(SECOND * 5).from(own).up_to(longest).passing(covers_all).first().copied();
-    match enough.filter(|&it| offers(&lock, &schema::HOLD) && is_due_again(with(it))) {
-        Some(hold) => Params { hold, ..lock },
-        None if offers(&lock, &schema::ONCE) => Params { once: true, hold: own, ..lock },
-        None => {
-            let longest = Lengths::fine(SECOND).up_to(longest).longest(|it| is_due_again(with(it)));
-            Params { hold: longest.unwrap_or_default().max(own), ..lock }
-        }
+    match enough.filter(|&it| offers(lock.params(), &schema::HOLD) && fits(it)) {
+        Some(hold) => with_hold(hold),
+        None if offers(lock.params(), &schema::ONCE) => with_hold(own).edit(|it| it.once = true),
+        None => with_hold(
+            Lengths::fine(SECOND).up_to(longest).longest(fits).unwrap_or_default().max(own),
+        ),
     }
 }
 
 /// The lock as it is, and with renewal if its owner can turn that on, in the order of its documentation.
-pub fn ways_to_renew(lock: Params) -> impl Iterator<Item = Params> {
-    let expiring = Params { lease: lock.profile().finite_lease(), ..lock };
-    let usual = usual_lock(lock.library, lock.service);
-    let renews_by_default = Params { renew: usual.renew, ..expiring }.has_renewals();
+pub fn ways_to_renew(lock: Resolved) -> impl Iterator<Item = Resolved> {
+    let (own, profile) = (lock.params(), lock.setup().profile());
+    let expiring = Params { lease: profile.finite_lease(), ..*own };
+    let usual = usual_lock(own.library, own.service);
+    let renews_by_default = Params { renew: usual.renew, ..expiring }.renewal() != Renewal::Off;
     let mut renewing =
-        Params { renew: if renews_by_default { usual.renew } else { Renewal::On }, ..lock };
+        Params { renew: if renews_by_default { usual.renew } else { Renewal::On }, ..*own };
     // Then the lease is another setting of the library, and begins at its default.
-    if Setting::of(&schema::LEASE, &renewing) != Setting::of(&schema::LEASE, &lock) {
-        renewing.lease = lock.lease.max(usual.lease);
+    if Setting::of(&schema::LEASE, &renewing) != Setting::of(&schema::LEASE, own) {
+        renewing.lease = own.lease.max(usual.lease);
     }
     let is_setting =
         expiring.library().is_none() || expiring.library_field(&schema::RENEW).is_some();
     let can_renew =
         is_setting && offers(&expiring, &schema::RENEW) && expiring.renewal() != Renewal::On;
-    let mut ways = [Some(lock), can_renew.then_some(renewing)];
-    if lock.library().map_or(lock.profile().library_renews, |it| it.prefers_renewal()) {
+    let mut ways = [Some(lock), can_renew.then(|| renewing.resolve())];
+    if own.library().map_or(profile.library_renews, |it| it.prefers_renewal()) {
         ways.reverse();
     }
     ways.into_iter().flatten()
 }
 
 /// The lock with more frequent renewals, which waiters on Kubernetes share, or without its lock-delay.
-pub fn with_quicker_takeover(lock: Params) -> impl Iterator<Item = Params> {
+pub fn with_quicker_takeover(lock: Resolved) -> impl Iterator<Item = Resolved> {
     let shorter = [5, 2, 1]
         .map(Duration::from_secs)
         .into_iter()
-        .filter(move |it| lock.interval.is_some_and(|own| *it < own));
-    let prompt = (!lock.profile().lock_delay().is_zero())
-        .then_some(Params { lockdelay: Some(Duration::ZERO), ..lock });
-    shorter.map(move |it| Params { interval: Some(it), ..lock }).chain(prompt)
+        .filter(move |it| lock.setup().interval.is_some_and(|own| *it < own));
+    let prompt = (!lock.setup().profile().lock_delay().is_zero())
+        .then(|| lock.edit(|it| it.lockdelay = Some(Duration::ZERO)));
+    shorter.map(move |interval| lock.edit(|it| it.interval = Some(interval))).chain(prompt)
 }

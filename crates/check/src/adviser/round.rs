@@ -1,7 +1,7 @@
 //! The lengths that advice may have.
 
-use locksim_analysis::limits::last_passing;
 use locksim_model::Duration;
+use locksim_model::limits::last_passing;
 
 pub const SECOND: Duration = Duration::from_secs(1);
 

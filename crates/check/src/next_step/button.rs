@@ -1,7 +1,7 @@
 //! The words on the button below the verdict.
 
 use locksim_model::Policy;
-use locksim_params::{Key, Params, schema};
+use locksim_params::{Key, Params, Resolved, schema};
 use locksim_view::text::{happens, list, policy_name, seconds, workload_name};
 use serde::{Deserialize, Serialize};
 
@@ -27,21 +27,20 @@ impl Button {
 /// Words a next step.
 pub fn button(step: &NextStep) -> Button {
     match step {
-        NextStep::Begin(it, params) => variation(*it, params),
-        NextStep::Remedy(it, how, params) => {
-            Button { says: benefit(*it), how: means(*how, params) }
-        }
+        NextStep::Begin(it, run) => variation(*it, run),
+        NextStep::Remedy(it, how, run) => Button { says: benefit(*it), how: means(*how, run) },
         NextStep::Grow => Button::new("How long may A freeze?", ""),
     }
 }
 
-fn variation(variation: Variation, params: &Params) -> Button {
+fn variation(variation: Variation, run: &Resolved) -> Button {
+    let params = run.params();
     let button = Button::new;
     let after = format!("after {}", seconds(params.pause));
     match variation {
         Variation::FirstRun => button("Begin again", "with etcd, A freezes"),
         Variation::NextScenario => button(
-            &format!("What if {}?", happens(params.scenario, params)),
+            &format!("What if {}?", happens(params.scenario, run)),
             &workload_name(params.workload).to_ascii_lowercase(),
         ),
 
@@ -73,12 +72,13 @@ fn benefit(benefit: Benefit) -> String {
     .into()
 }
 
-fn means(means: Means, params: &Params) -> String {
+fn means(means: Means, run: &Resolved) -> String {
+    let params = run.params();
     match means {
         Means::Check(Policy::Fencing) => "turn on fencing tokens".into(),
         Means::Check(Policy::Idempotent) => "use an idempotency key".into(),
         // A lock with a lease is a row, which the program has to check by itself.
-        Means::Check(Policy::Transaction) if params.profile().has_lease() => {
+        Means::Check(Policy::Transaction) if run.setup().profile().has_lease() => {
             "check the lock at commit, and replicate synchronously".into()
         }
         Means::Check(Policy::Transaction) => "write in the lock’s transaction".into(),
@@ -104,11 +104,7 @@ fn means(means: Means, params: &Params) -> String {
 /// The new lengths in one clause, and each other change in a clause of its own.
 fn settings(changed: Changed, params: &Params) -> String {
     let length = |key: &Key| {
-        Some(format!(
-            "a {} of {}",
-            length_name(key)?,
-            seconds((key.get)(&(*params).into()).length()?)
-        ))
+        Some(format!("a {} of {}", length_name(key)?, seconds(params.get(key).length()?)))
     };
     let lengths: Vec<String> = changed.keys().filter_map(length).collect();
     let lengths = (!lengths.is_empty()).then(|| format!("use {}", list(&lengths)));

@@ -3,8 +3,6 @@
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, losses};
 use locksim_model::Duration;
-use locksim_params::Query;
-use locksim_params::schema::PAUSE;
 use locksim_view::diagram::{Handle, handles};
 use serde::{Deserialize, Serialize};
 
@@ -33,16 +31,14 @@ pub enum Action {
 impl FollowUp {
     /// Tries remedies and other lengths. With long runs, that can take many seconds.
     pub fn of(run: &Run) -> FollowUp {
-        let losses = if has_losses(run) { losses(&run.params) } else { Vec::new() };
+        let losses = if has_losses(run) { losses(&run.resolved) } else { Vec::new() };
         let can_grow = !losses.is_empty() && handles(run).iter().any(Handle::is_fault);
         let next = match next_step(run) {
             NextStep::Grow if !can_grow => NextStep::first_run(),
             next => next,
         };
         let action = match next {
-            NextStep::Begin(_, to) | NextStep::Remedy(_, _, to) => {
-                Action::Show(Query::from(to).print())
-            }
+            NextStep::Begin(_, to) | NextStep::Remedy(_, _, to) => Action::Show(to.print()),
             NextStep::Grow => Action::Grow,
         };
         FollowUp { button: button(&next), action, losses }
@@ -54,20 +50,21 @@ impl FollowUp {
 fn has_losses(run: &Run) -> bool {
     !run.trace.is_long()
         && !run.repeats()
-        && (PAUSE.matters)(&run.params)
+        && run.params().pause_meaning().is_some()
         && run.setup().granted_lease() <= Duration::from_secs(300)
 }
 
 #[cfg(test)]
 mod tests {
     use locksim_model::Time;
+    use locksim_params::{Query, Resolved};
     use locksim_view::diagram::Scene;
     use locksim_view::text::shortest_loss;
 
     use super::*;
 
     fn follow_up(link: &str) -> FollowUp {
-        FollowUp::of(&Run::of(Query::parse(link).0.params))
+        FollowUp::of(&Run::of(Query::parse(link).0.run()))
     }
 
     #[test]
@@ -85,7 +82,7 @@ mod tests {
     #[test]
     fn the_answer_to_how_long_a_may_freeze_is_a_length() {
         let limit = follow_up("pause=3").losses[0].from.since(Time::ZERO);
-        let answer = shortest_loss(limit, &Scene::new(Query::default().params).verdict);
+        let answer = shortest_loss(limit, &Scene::new(Resolved::default()).verdict);
         assert_eq!(answer.title.replace('\u{a0}', " "), "Less than 5 s.");
     }
 }

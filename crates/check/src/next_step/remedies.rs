@@ -5,9 +5,9 @@
 
 use locksim_analysis::run::{NEVER, Run, ServiceFaultKind};
 use locksim_model::{
-    ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Start, Unlock,
+    ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Setup, Start, Unlock,
 };
-use locksim_params::{KEYS, Key, Params, Renewal, Shutdown};
+use locksim_params::{KEYS, Key, Params, Renewal, Resolved, Shutdown};
 
 use crate::adviser::{ample, changes, settings_for};
 
@@ -96,7 +96,7 @@ impl Changed {
 pub struct Remedy {
     pub benefit: Benefit,
     pub means: Means,
-    pub params: Params,
+    pub run: Resolved,
 }
 
 /// A change, and the run with it.
@@ -105,7 +105,7 @@ type Candidate = (Means, Params);
 /// The first change to the clients or the service that ends all harm, or else the first that makes it
 /// smaller.
 pub fn of_client(run: &Run) -> Option<Remedy> {
-    let (params, before) = (run.params, &run.trace.outcome);
+    let (params, before) = (*run.params(), &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
     let is_only_wait = before.class() == OutcomeClass::Safe
         || before.class() == OutcomeClass::Interrupted && before.missed == 0;
@@ -118,7 +118,7 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
             vec![(Means::ReleaseAtShutdown, Params { shutdown: Shutdown::Release, ..params })],
         ),
         // No lease replaces a check at the storage. So that comes first, unless the lock is misused.
-        OutcomeClass::Corrupted | OutcomeClass::AtRisk if !is_misused(&params) => return None,
+        OutcomeClass::Corrupted | OutcomeClass::AtRisk if !is_misused(run.setup()) => return None,
         OutcomeClass::Corrupted | OutcomeClass::AtRisk if params.unlock == Unlock::Early => {
             (Benefit::CommitFirst, vec![commit_first(params)])
         }
@@ -139,36 +139,41 @@ pub fn of_client(run: &Run) -> Option<Remedy> {
         OutcomeClass::Interrupted => (Benefit::KeepLeading, Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
-    let advised = (benefit != Benefit::CommitFirst).then(|| settings_for(&params));
-    let advised = advised.flatten().map(|it| (Means::Settings(Changed::between(&params, &it)), it));
+    let advised = (benefit != Benefit::CommitFirst).then(|| settings_for(&run.resolved));
+    let advised = advised
+        .flatten()
+        .map(|it| (Means::Settings(Changed::between(&params, it.params())), *it.params()));
     let tried = advised
         .into_iter()
         .chain(candidates)
-        .filter(|(_, it)| *it != params && it.checked().is_some())
-        .filter(|(_, it)| it.broken_rule().is_none() || params.broken_rule().is_some())
-        .map(|(means, it)| (means, it.settled(), Outcome::of(it.setup())));
+        .filter(|(_, it)| *it != params)
+        .filter_map(|(means, it)| Some((means, it.try_resolve()?)))
+        .filter(|(_, it)| it.params().broken_rule().is_none() || params.broken_rule().is_some())
+        .map(|(means, it)| (means, it, Outcome::of(*it.setup())));
     // With a longer period fewer jobs are missed, though the gap between two of them can grow.
-    let gap = |params: &Params, outcome: &Outcome| params.every * u64::from(outcome.missed);
+    let gap = |setup: &Setup, outcome: &Outcome| {
+        setup.workload.period().unwrap_or_default() * u64::from(outcome.missed)
+    };
     let helpful = tried.filter(|(_, it, after)| {
         is_better(benefit, after, before)
             && (before.is_stuck()
                 || benefit == Benefit::OneAtWork
-                || gap(it, after) <= gap(&params, before))
+                || gap(it.setup(), after) <= gap(run.setup(), before))
     });
-    let (means, params, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
-    Some(Remedy { benefit, means, params })
+    let (means, run, _) = helpful.min_by_key(|(.., after)| after.class().is_harmful())?;
+    Some(Remedy { benefit, means, run })
 }
 
 /// The first check that saves all the lost data. If none does, the first with which a client is
 /// refused instead of losing its data.
 pub fn of_storage(run: &Run) -> Option<Remedy> {
-    let (params, losers) = (run.params, run.losers());
+    let (params, losers) = (*run.params(), run.losers());
     let was_fenced = params.storage == Policy::Fencing;
     let check = |storage| (Means::Check(storage), Params { storage, fence_reads: false, ..params });
     let fenced_reads = Params { storage: Policy::Fencing, fence_reads: true, ..params };
     let candidates = if params.allows(Policy::Transaction) {
         vec![(Means::Check(Policy::Transaction), Params { storage: Policy::Transaction, ..params })]
-    } else if params.profile().has_tokens {
+    } else if run.setup().profile().has_tokens {
         vec![
             check(Policy::Fencing),
             (Means::FenceReads { was_fenced }, fenced_reads),
@@ -178,20 +183,20 @@ pub fn of_storage(run: &Run) -> Option<Remedy> {
         vec![check(Policy::Conditional)]
     };
     let others = candidates.into_iter().filter(|(_, it)| *it != params);
-    let tried = others.filter_map(|(means, it)| Some((means, Run::of(it.checked()?))));
+    let tried = others.filter_map(|(means, it)| Some((means, Run::of(&it.try_resolve()?))));
     let safe: Vec<(Means, Run)> = tried.filter(|(_, run)| run.losers().is_empty()).collect();
     let keeps = |run: &Run| {
         run.saved.last().is_some_and(|last| losers.iter().all(|it| last.parts.contains(it)))
     };
     // If tokens are on, and data is lost all the same, this is about the gap, not about one client.
-    let closing = safe.iter().find(|(_, run)| was_fenced && run.params.fence_reads);
+    let closing = safe.iter().find(|(_, run)| was_fenced && run.params().fence_reads);
     let only_loser = losers.first().copied().filter(|_| losers.len() == 1);
     let (benefit, (means, run)) = (closing.map(|it| (Benefit::CloseGap, it)))
         .or_else(|| {
             safe.iter().find(|(_, run)| keeps(run)).map(|it| (Benefit::SaveData(only_loser), it))
         })
         .or_else(|| safe.first().map(|it| (Benefit::NoSilentLoss, it)))?;
-    Some(Remedy { benefit, means: *means, params: run.params })
+    Some(Remedy { benefit, means: *means, run: run.resolved })
 }
 
 /// No lock brings back the job of a client that has died, so one missed job may be left.
@@ -205,10 +210,9 @@ fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
 }
 
 /// Whether the lock fails by the way it is used, and not by its lease.
-fn is_misused(params: &Params) -> bool {
-    params.unlock == Unlock::Early
-        || params.profile().is_pooled()
-        || params.profile().goes_by_client_clocks()
+fn is_misused(setup: &Setup) -> bool {
+    let profile = setup.profile();
+    setup.workload.releases_early() || profile.is_pooled() || profile.goes_by_client_clocks()
 }
 
 fn against_overlap(params: Params) -> Vec<Candidate> {
@@ -223,8 +227,8 @@ fn commit_first(params: Params) -> Candidate {
 }
 
 fn against_standstill(run: &Run) -> Vec<Candidate> {
-    let (params, work) = (run.params, run.setup().longest_work());
-    let ample = ample(work + (params.latency + params.jitter) * 8);
+    let (params, work) = (*run.params(), run.setup().longest_work());
+    let ample = ample(work + run.setup().longest_trip() * 8);
     let mut candidates = vec![
         commit_first(params),
         (Means::NoRenewal, Params { renew: Renewal::Off, ..params }),
@@ -237,7 +241,7 @@ fn against_standstill(run: &Run) -> Vec<Candidate> {
     candidates.extend(run.tries().find_map(|client| {
         let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
         let kill = Fault::crash(client.id).starting(Start::At(hang.from + ample));
-        let custom = run.params.as_custom();
+        let custom = *run.resolved.to_custom().params();
         Some((
             Means::HealthCheck(client.id, ample),
             Params { faults: custom.faults.with(kill)?, ..custom },

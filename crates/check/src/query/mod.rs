@@ -11,8 +11,8 @@ use locksim_model::{
 use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::schema::{self, KEYS};
 use locksim_params::{
-    Key, Keyword, Kind, LONGEST, Notice, Params, Query, Reader, Scenario, Starts, ThemeChoice,
-    Value, presets,
+    Key, Keyword, Kind, LONGEST, Notice, Params, Query, Reader, Resolved, Scenario, Starts,
+    ThemeChoice, Value, presets,
 };
 use locksim_view::Resource;
 pub use needs::{Length, Needs};
@@ -74,10 +74,9 @@ fn only_lock(run: &Params) -> Params {
 }
 
 /// A lock with all that happens in another run.
-pub fn with_events_of(lock: Params, run: &Params) -> Params {
-    let (mut query, run) = (Query::from(lock), Query::from(*run));
-    EVENTS.iter().for_each(|key| (key.set)(&mut query, (key.get)(&run)));
-    query.params
+pub fn with_events_of(mut lock: Params, run: &Params) -> Params {
+    EVENTS.iter().for_each(|key| lock.set(key, run.get(key)));
+    lock
 }
 
 impl CheckQuery {
@@ -128,8 +127,12 @@ impl CheckQuery {
         let storage = std::mem::replace(&mut reader.query.params.storage, Policy::Any);
         reader.check();
         let Reader { query, mut notices, .. } = reader;
-        let mut check =
-            CheckQuery { lock: query.params.settled(), needs, symptom, theme: query.view.theme };
+        let mut check = CheckQuery {
+            lock: *query.params.resolve().params(),
+            needs,
+            symptom,
+            theme: query.view.theme,
+        };
         match check.can_check(storage) {
             true => check.lock.storage = storage,
             false => notices.push(Notice::Unavailable { storage, service: check.lock.service }),
@@ -172,12 +175,14 @@ impl CheckQuery {
     }
 
     /// The check of a run's lock. It needs to survive what happens in that run.
-    pub fn of_run(run: &Params) -> CheckQuery {
-        let (run, setup) = (run.settled(), run.setup());
+    pub fn of_run(run: &Resolved) -> CheckQuery {
+        let (params, setup) = (run.params(), run.setup());
+        let workload = setup.workload.kind();
         let longest = |is: fn(FaultKind) -> bool| {
             setup.faults.iter().filter(|it| is(it.kind)).filter_map(|it| it.extent.length()).max()
         };
-        let has_own_timers = run.scenario == Scenario::Late || run.starts != Starts::default();
+        let has_own_timers =
+            params.scenario == Scenario::Late || params.starts != Starts::default();
         let skew = setup.last_start().since(setup.first_start());
         let has_vanished = setup
             .faults
@@ -185,15 +190,15 @@ impl CheckQuery {
             .any(|it| it.kind == FaultKind::Partition && it.extent.length().is_none());
         let needs = Needs {
             guards: None,
-            work: (!run.workload.keeps_lock()).then(|| setup.longest_work()),
+            work: (!workload.is_leader()).then(|| setup.longest_work()),
             freeze: longest(|kind| kind == FaultKind::Pause),
-            skew: (run.workload.is_scheduled() && has_own_timers).then_some(skew),
+            skew: (workload.is_scheduled() && has_own_timers).then_some(skew),
             // A holder cannot tell a cut from an outage.
             outage: longest(|kind| OutageForm::of(kind).is_some() || kind == FaultKind::Partition),
             // Only a lease would bound the wait for a host that has vanished.
-            wait: (has_vanished && !run.profile().has_lease()).then_some(USUAL_WAIT),
+            wait: (has_vanished && !setup.profile().has_lease()).then_some(USUAL_WAIT),
         };
-        CheckQuery { needs, ..CheckQuery::of_lock(run) }
+        CheckQuery { needs, ..CheckQuery::of_lock(*params) }
     }
 
     /// The same owner with another lock. The needs stay, and so does all else that is not about the lock.
@@ -223,8 +228,10 @@ impl CheckQuery {
     /// The same with other settings, of which those without any sense get their defaults.
     #[must_use]
     pub fn with_settings(self, lock: Params) -> CheckQuery {
-        let mut next =
-            CheckQuery { lock: Params { storage: Policy::Any, ..lock }.settled(), ..self };
+        let mut next = CheckQuery {
+            lock: *Params { storage: Policy::Any, ..lock }.resolve().params(),
+            ..self
+        };
         if next.can_check(lock.storage) {
             next.lock.storage = lock.storage;
         }
@@ -275,7 +282,7 @@ impl CheckQuery {
     ///
     /// Outside of a job, the model has no idempotency key. A check of versions does the same there: a
     /// client pays the invoice after the last one that it has read, and the second payment is refused.
-    pub fn run(&self) -> Params {
+    pub fn run(&self) -> Resolved {
         let storage = match (self.guards(), self.lock.storage) {
             (Resource::Effect, Policy::Idempotent) if !self.lock.workload.is_scheduled() => {
                 Policy::Conditional
@@ -284,11 +291,11 @@ impl CheckQuery {
             (Resource::Effect | Resource::Work, _) => Policy::Any,
         };
         let work = self.needs.work.filter(|_| self.asks(Length::Work)).unwrap_or(self.lock.work);
-        Params { storage, work, ..self.lock }.settled()
+        Params { storage, work, ..self.lock }.resolve()
     }
 
     /// The same run as one update of data, whatever the workload.
-    pub fn update(&self) -> Params {
+    pub fn update(&self) -> Resolved {
         let lock =
             Params { workload: WorkloadKind::Update, renew: self.lock.renewal(), ..self.lock };
         CheckQuery { lock, ..*self }.run()
@@ -297,7 +304,7 @@ impl CheckQuery {
     /// Whether a need counts for its workload.
     pub fn asks(&self, length: Length) -> bool {
         match length {
-            Length::Work => !self.lock.workload.keeps_lock(),
+            Length::Work => !self.lock.workload.is_leader(),
             Length::Skew => self.lock.workload.is_scheduled(),
             Length::Freeze | Length::Outage | Length::Wait => true,
         }

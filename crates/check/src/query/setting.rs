@@ -3,7 +3,7 @@
 use locksim_model::Duration;
 use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
-use locksim_params::{Key, Params, Query, Value};
+use locksim_params::{Key, Params, Value};
 
 use super::{lock_keys, usual_lock};
 
@@ -35,7 +35,7 @@ impl Setting {
 
     /// Its value in a run.
     pub fn value(&self, lock: &Params) -> Value {
-        (self.key.get)(&Query::from(*lock))
+        lock.get(self.key)
     }
 
     /// If it is a length, the library takes multiples of this.
@@ -57,7 +57,7 @@ pub fn settings(lock: &Params) -> Vec<Setting> {
 
 /// Whether a key differs from the default of its library or service.
 pub fn has_changed(lock: &Params, key: &Key) -> bool {
-    (key.get)(&usual_lock(lock.library, lock.service).into()) != (key.get)(&Query::from(*lock))
+    usual_lock(lock.library, lock.service).get(key) != lock.get(key)
 }
 
 /// Whether the owner has a key at hand. The form shows these first, and advice changes no others.
@@ -66,7 +66,7 @@ pub fn offers(lock: &Params, key: &Key) -> bool {
     let is_usual = match key.name {
         // Any program can wait before it releases.
         name::HOLD => lock.workload.is_scheduled() && lock.library_field(&schema::ONCE).is_none(),
-        name::OBEY | name::DEADLINE => is_bare && lock.workload.keeps_lock(),
+        name::OBEY | name::DEADLINE => is_bare && lock.workload.is_leader(),
         name::LEASE
         | name::RENEW
         | name::INTERVAL

@@ -1,8 +1,7 @@
 //! The first two lines of an answer, and the caption of its pictures.
 
-use locksim_analysis::limits::NoLimit;
-use locksim_model::{ClientId, Duration, FaultKind, OutageForm, Policy};
-use locksim_params::Params;
+use locksim_model::limits::NoLimit;
+use locksim_model::{ClientId, Duration, FaultKind, OutageForm, Policy, Setup};
 use locksim_view::Resource;
 use locksim_view::text::library::why_refused;
 use locksim_view::text::limits::{ceiling, condition, floor, length_of};
@@ -88,7 +87,7 @@ fn unguarded(query: &CheckQuery) -> Headline {
             "Your settings hold, but a payment can still be made twice.",
             "No lease outlasts every freeze or delay. The receiver has to notice the second request.",
         ),
-        Resource::Data | Resource::Work if !query.lock.profile().has_lease() => (
+        Resource::Data | Resource::Work if !query.run().setup().profile().has_lease() => (
             "If your data is in this database, you need no lock.",
             "An advisory lock can end with its session, and its holder writes on. A row lock ends together with the write.",
         ),
@@ -108,30 +107,31 @@ fn unguarded(query: &CheckQuery) -> Headline {
 }
 
 fn of_failure(advice: &Advice, row: &Assessment) -> Headline {
-    let (query, lock) = (&advice.query, advice.query.run());
+    let (query, run) = (&advice.query, advice.query.run());
+    let lock = run.setup();
     let (needed, limit) = (capital(&demand(advice, row.need)), row.now.limit);
-    let survived = length_of(floor(limit.length.unwrap_or_default()));
+    let survived = length_of(floor(limit.duration.unwrap_or_default()));
     let (title, why): Headline = match row.need {
-        _ if limit.length == Err(NoLimit::Unknown) => (
+        _ if limit.duration == Err(NoLimit::Unknown) => (
             "We cannot vouch for these settings.".into(),
             "They have too many renewals to try, or a release that frees the lock of another client.".into(),
         ),
-        Need::Rules => ("Your library does not accept these settings.".into(), why_refused(&lock).unwrap_or_default()),
-        Need::Work => of_work(query, &lock),
+        Need::Rules => ("Your library does not accept these settings.".into(), why_refused(&run).unwrap_or_default()),
+        Need::Work => of_work(query, lock),
         Need::Tries => (
             format!("A waiter gives up after {survived}."),
             format!("With your work and a crash of the holder, its turn can take {}.", length_of(row.now.demanded.unwrap_or_default())),
         ),
         Need::Period => (
             "Your minimum hold blocks the next job.".into(),
-            format!("It lasts {}, and the job is due every {}.", length_of(lock.hold), length_of(lock.every)),
+            format!("It lasts {}, and the job is due every {}.", length_of(lock.workload.hold()), length_of(lock.workload.period().unwrap_or_default())),
         ),
         Need::Skew => ("Your job can run twice.".into(), format!("After a short job, the lock is free again. {needed} starts the same job anew.")),
-        Need::Freeze if is_timer_frozen(&advice.trial) => (
+        Need::Freeze if is_timer_frozen(advice.trial.setup()) => (
             format!("{needed} can make your job run twice."),
             "A client that is frozen when its timer fires comes late, and finds the lock free.".into(),
         ),
-        Need::Freeze if limit.length.is_err() => (
+        Need::Freeze if limit.duration.is_err() => (
             "You can lose the lock without any fault.".into(),
             "Your renewals do not get through in time.".into(),
         ),
@@ -139,31 +139,35 @@ fn of_failure(advice: &Advice, row: &Assessment) -> Headline {
         Need::Outage => {
             let form = limit.witness.faults.first().and_then(|it| OutageForm::of(it.kind));
             let form = form.map(|it| format!(", {}", condition(it))).unwrap_or_default();
-            let what = if lock.workload.keeps_lock() { "stops your leader" } else { "can cost you the lock" };
+            let what = if lock.workload.kind().is_leader() { "stops your leader" } else { "can cost you the lock" };
             (format!("{needed} {what}."), format!("At the worst moment, it survives only {survived}{form}."))
         }
-        Need::Wait => of_wait(&lock, row),
+        Need::Wait => of_wait(lock, row),
         Need::Cut => (
             "Two leaders can work at once.".into(),
-            match limit.length {
+            match limit.duration {
                 Ok(overlap) => format!("A leader that is cut off goes on for up to {} after its lock is free.", length_of(ceiling(overlap))),
                 Err(_) => "A leader that is cut off never stops.".into(),
             },
         ),
     };
     let granted = lock.profile().granted_lease;
-    let cap = (granted < lock.lease).then(|| {
-        format!(" {} cuts your session to {}.", program_name(lock.service), length_of(granted))
+    let cap = lock.service.requested_lease().is_some_and(|lease| granted < lease).then(|| {
+        format!(
+            " {} cuts your session to {}.",
+            program_name(lock.service.kind()),
+            length_of(granted)
+        )
     });
     (title, why + &cap.unwrap_or_default())
 }
 
-fn is_timer_frozen(trial: &Params) -> bool {
+fn is_timer_frozen(trial: &Setup) -> bool {
     trial.faults.first().is_none_or(|it| it.target.client() != Some(ClientId::A))
-        && trial.workload.is_scheduled()
+        && trial.workload.kind().is_scheduled()
 }
 
-fn of_work(query: &CheckQuery, lock: &Params) -> Headline {
+fn of_work(query: &CheckQuery, lock: &Setup) -> Headline {
     let lease = lock.profile().granted_lease;
     let (title, cause) = if lock.profile().is_pooled() {
         (
@@ -176,14 +180,16 @@ fn of_work(query: &CheckQuery, lock: &Params) -> Headline {
             "Your renewals do not get through in time.".into(),
         )
     } else {
-        let title = match lock.work.saturating_sub(lease) {
+        let title = match lock.longest_work().saturating_sub(lease) {
             Duration::ZERO => "Your lock can end before your work does.".into(),
             rest => format!("Your lock ends {} before your work does.", length_of(rest)),
         };
         (title, format!("Nothing renews its {}.", length_of(lease)))
     };
     // The next try of a job can be far off.
-    match lock.workload.is_scheduled() && lock.work < lock.every && !lock.profile().is_pooled() {
+    match lock.workload.period().is_some_and(|period| lock.longest_work() < period)
+        && !lock.profile().is_pooled()
+    {
         true => (
             title,
             format!("{cause} If another client starts the job after that, {}.", harm(query)),
@@ -192,14 +198,15 @@ fn of_work(query: &CheckQuery, lock: &Params) -> Headline {
     }
 }
 
-fn of_wait(lock: &Params, row: &Assessment) -> Headline {
-    let Ok(wait) = row.now.limit.length else {
+fn of_wait(lock: &Setup, row: &Assessment) -> Headline {
+    let Ok(wait) = row.now.limit.duration else {
         return (
             "After a crash, your lock is stuck for ever.".into(),
             "It does not expire, and a dead client releases nothing.".into(),
         );
     };
-    let what = if lock.workload.is_scheduled() { "your job does not run" } else { "nobody works" };
+    let what =
+        if lock.workload.kind().is_scheduled() { "your job does not run" } else { "nobody works" };
     let cause = match lock.profile().has_lease() {
         true => format!(
             "A client that dies, or is killed by a deployment, keeps the lock for {}.",
@@ -214,8 +221,7 @@ fn of_wait(lock: &Params, row: &Assessment) -> Headline {
 }
 
 /// What happens in the pictures.
-pub fn caption(advice: &Advice) -> String {
-    let setup = advice.trial.setup();
+pub fn caption(advice: &Advice, setup: &Setup) -> String {
     let fault = setup.faults.first().map(|fault| {
         let (who, length) = (fault.target.client().unwrap_or(ClientId::A), about(fault.length()));
         match fault.kind {
@@ -232,14 +238,14 @@ pub fn caption(advice: &Advice) -> String {
         }
     });
     let late = setup.last_start().since(setup.first_start());
-    let timer = (advice.trial.workload.is_scheduled() && late >= Duration::from_secs(1))
+    let timer = (setup.workload.kind().is_scheduled() && late >= Duration::from_secs(1))
         .then(|| format!("B’s timer is {} late.", about(late)));
     let events: Vec<String> = timer.into_iter().chain(fault).collect();
     let events = if events.is_empty() { "Nothing fails.".into() } else { events.join(" ") };
     let has_invoices =
-        advice.query.guards() == Resource::Effect && !advice.trial.workload.keeps_lock();
+        advice.query.guards() == Resource::Effect && !setup.workload.kind().is_leader();
     let invoices = if has_invoices { " Each payment shows the number of its invoice." } else { "" };
-    let end = if advice.trial.workload.is_scheduled() {
+    let end = if setup.workload.kind().is_scheduled() {
         " A picture ends when the jobs only repeat."
     } else {
         ""

@@ -57,7 +57,8 @@ impl Match {
             symptom.map_or(name.clone(), |it| format!("{name}: {}", symptom_words(it).title));
         // The form begins with settings with which the commonest cause can happen.
         let outlasts = symptom.is_some_and(|it| symptom_words(it).usual_need() == Some(Need::Work));
-        let renew = if outlasts && lock.has_renewals() { Renewal::Off } else { lock.renew };
+        let renew =
+            if outlasts && lock.renewal() != Renewal::Off { Renewal::Off } else { lock.renew };
         Match { label, lock: Params { renew, ..lock }, symptom }
     }
 

@@ -10,7 +10,6 @@ mod steps;
 pub mod symptoms;
 mod table;
 
-use locksim_params::{Params, Query};
 use locksim_view::text::library::{Printed, printed};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
 pub use outlook::risk_words;
@@ -32,9 +31,9 @@ pub struct Answer {
     pub is_bad: bool,
     /// For each cause of the reader's symptom, what the numbers say about it.
     pub causes: Vec<symptoms::Likelihood>,
-    /// What happens in the pictures.
+    /// What happens in the pictures. It is empty if there are none.
     pub caption: String,
-    /// Their runs, each with its title.
+    /// Their runs, each with its title. A run that no URL can express is left out.
     pub figures: Vec<Remark>,
     /// If the needs conflict: milder ones, each with the query of its check.
     pub ways_out: Vec<Remark>,
@@ -63,35 +62,35 @@ pub struct Remark {
     pub query: Option<String>,
 }
 
-impl Remark {
-    fn of_run(text: impl Into<String>, run: Params) -> Remark {
-        Remark { text: text.into(), query: Some(Query::from(run).print()) }
-    }
-}
-
 impl Answer {
     /// Words some advice.
     pub fn of(advice: &Advice) -> Answer {
         let (headline, why) = headline::headline(advice);
         let lock = advice.proposed.unwrap_or(advice.query).run();
-        let figures = [("Now", Some(advice.trial)), ("Proposed", advice.retrial)];
+        let figures = [("Now", advice.trial.linked()), ("Proposed", advice.retrial.as_ref())];
         let margin = "Our margin adds 50\u{a0}% to your work, freeze, skew and outage.";
         let network = format!(
             "There are {} clients, and a message takes {} ms.",
-            lock.clients,
-            (lock.latency + lock.jitter).as_millis()
+            lock.setup().clients.count(),
+            lock.setup().longest_trip().as_millis()
         );
-        let others = caveats(&lock).chain(lock.library().map(|it| it.behaviour));
+        let others = caveats(lock.setup()).chain(lock.params().library().map(|it| it.behaviour));
         Answer {
             headline,
             why,
             is_bad: advice.verdict() == Verdict::Conflict
                 || matches!(advice.reason, Reason::Fails(_)),
             causes: symptoms::likelihoods(advice),
-            caption: headline::caption(advice),
+            caption: advice
+                .trial
+                .linked()
+                .map(|run| headline::caption(advice, run.setup()))
+                .unwrap_or_default(),
             figures: figures
                 .into_iter()
-                .filter_map(|(title, run)| Some(Remark::of_run(title, run?)))
+                .filter_map(|(title, run)| {
+                    Some(Remark { text: title.into(), query: Some(run?.print()) })
+                })
                 .collect(),
             ways_out: outlook::ways_out(advice),
             steps: steps::steps(advice),

@@ -1,8 +1,8 @@
 //! What follows from an answer: its price, what can still happen, and the ways out of a conflict.
 
-use locksim_analysis::limits::covers;
-use locksim_model::{Duration, Policy};
-use locksim_params::Params;
+use locksim_model::limits::covers;
+use locksim_model::{Duration, Policy, Setup};
+use locksim_params::Resolved;
 use locksim_params::library::Topic;
 use locksim_params::schema::{self, name};
 use locksim_view::text::limits::{ceiling, floor, length_of};
@@ -12,15 +12,19 @@ use super::Remark;
 use super::form::shown;
 use super::headline::NO_ROOM;
 use super::steps::action;
-use crate::adviser::{Advice, Need, Risk, WayOut, changes};
+use crate::adviser::{Advice, Need, Risk, Verdict, WayOut, changes};
 use crate::query::Length;
 
 pub fn price(advice: &Advice) -> Vec<String> {
     let Some(lock) = advice.proposed.map(|it| it.lock) else { return Vec::new() };
+    let setup = *advice.proposed.unwrap_or(advice.query).run().setup();
     let limits = |need| {
-        advice.row(need).and_then(|it| Some((it.now.limit.length, it.proposed?.limit.length.ok()?)))
+        advice
+            .row(need)
+            .and_then(|it| Some((it.now.limit.duration, it.proposed?.limit.duration.ok()?)))
     };
-    let what = if lock.workload.is_scheduled() { "the job does not run" } else { "nobody works" };
+    let what =
+        if setup.workload.kind().is_scheduled() { "the job does not run" } else { "nobody works" };
     let wait = limits(Need::Wait).and_then(|(now, then)| {
         let [now, then] = [now.ok()?, then].map(ceiling);
         let [before, after] = [now, then].map(length_of);
@@ -28,7 +32,7 @@ pub fn price(advice: &Advice) -> Vec<String> {
             .then(|| format!("After a crash, {what} for up to {after}. Now it is {before}."))
     });
     let leaves_lock =
-        wait.is_some() && lock.workload.keeps_lock() && !lock.setup().releases_at_shutdown;
+        wait.is_some() && setup.workload.kind().is_leader() && !setup.releases_at_shutdown;
     let rollout = lock.library_field(&schema::SHUTDOWN).filter(|_| leaves_lock).map(|field| {
         format!("Each rollout costs that wait too, unless you set {}. Choose that in the form, since it needs a longer lease.", field.name)
     });
@@ -70,30 +74,32 @@ pub fn price(advice: &Advice) -> Vec<String> {
             true => "Any outage during a renewal now costs the lock.".into(),
             false => format!("An outage of more than {} now costs the lock.", length_of(floor(it))),
         });
-    let room = (!advice.has_margin && advice.retrial.is_some()).then(|| NO_ROOM.into());
+    let room = (!advice.has_margin && advice.verdict() == Verdict::Change).then(|| NO_ROOM.into());
     wait.into_iter().chain(rollout).chain(of_change).chain(outage).chain(room).collect()
 }
 
 pub fn risks(advice: &Advice) -> Vec<Remark> {
     let Some(lock) = advice.proposed.map(|it| it.lock) else { return Vec::new() };
-    let shown =
-        advice.risks.iter().map(|&(risk, run)| Remark::of_run(risk_words(risk, &lock), run));
+    let shown = advice.risks.iter().map(|(risk, run)| Remark {
+        text: risk_words(*risk, run.setup()),
+        query: run.linked().map(Resolved::print),
+    });
     let notes = lock.notes_on(Topic::Risk).map(String::from);
     let (safest, settings) = advice.free_remedies();
     let unsafe_settings = settings.iter().map(|it| {
         format!(
             "One of your settings makes some faults worse. It costs nothing to {}.",
-            action(it.key, &safest)
+            action(it.key, safest.params())
         )
     });
     unsafe_settings.chain(notes).map(|text| Remark { text, query: None }).chain(shown).collect()
 }
 
 /// What can happen, and what helps.
-pub fn risk_words(risk: Risk, lock: &Params) -> String {
-    let service = program_name(lock.service);
+pub fn risk_words(risk: Risk, lock: &Setup) -> String {
+    let service = program_name(lock.service.kind());
     match risk {
-        Risk::Hang if lock.workload.keeps_lock() => "A leader that hangs keeps the lock, since its library still renews. Let a health check restart it.".into(),
+        Risk::Hang if lock.workload.kind().is_leader() => "A leader that hangs keeps the lock, since its library still renews. Let a health check restart it.".into(),
         Risk::Hang => "Work that hangs keeps the lock for as long as its process lives. Give the work a time limit.".into(),
         Risk::WorksOn => "A holder that is cut off for longer works on without the lock. Stop the work when no renewal has got through for a lease.".into(),
         Risk::LateStop(length) => format!(
@@ -129,11 +135,11 @@ fn way_out(advice: &Advice, way: &WayOut) -> String {
         });
     let period = (own.lock.every != milder.lock.every)
         .then(|| format!("run the job only every {}", length_of(milder.lock.every)));
-    let settings = changes(&milder.run(), &way.lock)
+    let settings = changes(milder.run().params(), way.lock.params())
         .into_iter()
-        .filter(|it| it.value(&way.lock).length().is_some());
+        .filter(|it| it.value(way.lock.params()).length().is_some());
     let settings: Vec<String> =
-        settings.map(|it| format!("{}: {}", it.name(), shown(&it, &way.lock))).collect();
+        settings.map(|it| format!("{}: {}", it.name(), shown(&it, way.lock.params()))).collect();
     let settings =
         if settings.is_empty() { String::new() } else { format!(" {}.", settings.join(", ")) };
     format!(

@@ -1,6 +1,6 @@
 //! The changes of an answer, each with the lines to copy.
 
-use locksim_model::Policy;
+use locksim_model::{ClientId, Policy};
 use locksim_params::library::Topic;
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params};
@@ -102,7 +102,8 @@ fn of_storage(proposed: &CheckQuery) -> Step {
 
 /// The recipe, with a timeout that the reader's work and freeze do not reach.
 fn row_lock(query: &CheckQuery) -> Code {
-    let silence = query.run().work + query.length(Length::Freeze).unwrap_or_default();
+    let silence = query.run().setup().clients[ClientId::B].work
+        + query.length(Length::Freeze).unwrap_or_default();
     let mut code = recipe!(
         "A row lock. Its timeout covers your work and freeze, and ends anything longer",
         "row-lock.sql"
@@ -209,14 +210,14 @@ pub fn action(key: &Key, lock: &Params) -> String {
                 format!("let a waiter try {it} times")
             });
         }
-        _ => return statement(key, &(*lock).into()),
+        _ => return statement(key, &lock.resolve()),
     }
     .into()
 }
 
 /// What a change achieves.
 fn reason(advice: &Advice, setting: &Setting, lock: &Params) -> Option<String> {
-    let reached = |need| Some(length_of(floor(advice.row(need)?.proposed?.limit.length.ok()?)));
+    let reached = |need| Some(length_of(floor(advice.row(need)?.proposed?.limit.duration.ok()?)));
     let is_demanded = |need| advice.row(need).is_some_and(|it| it.now.demanded.is_some());
     Some(match setting.key.name {
         name::LEASE if lock.lease < advice.query.lock.lease => "That still covers your needs, and frees the lock of a dead client sooner.".into(),

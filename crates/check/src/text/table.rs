@@ -1,14 +1,14 @@
 //! The table of needs: what is needed, and what the present and the proposed settings achieve.
 
-use locksim_analysis::limits::NoLimit;
+use locksim_model::limits::NoLimit;
 use locksim_model::{Policy, Vigilance};
-use locksim_params::Query;
+use locksim_params::Resolved;
 use locksim_params::library::Topic;
 use locksim_view::Resource;
 use locksim_view::text::limits::{ceiling, floor, length_of};
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{Advice, Assessment, Finding, Guard, Need, gives_up_when_refused};
+use crate::adviser::{Advice, Assessment, Finding, Guard, Need, Verdict, gives_up_when_refused};
 
 /// One need.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -30,13 +30,13 @@ pub struct Cell {
     pub text: String,
     /// Whether that meets the need.
     pub is_met: bool,
-    /// The query of the run that shows it.
-    pub run: String,
+    /// The query of the run that shows it, unless no URL can express that run.
+    pub run: Option<String>,
 }
 
 impl Cell {
     fn new(finding: Finding, text: String) -> Cell {
-        Cell { text, is_met: finding.is_met, run: Query::from(finding.limit.witness).print() }
+        Cell { text, is_met: finding.is_met, run: finding.witness().as_ref().map(Resolved::print) }
     }
 }
 
@@ -55,7 +55,7 @@ fn findings(
     now: Finding,
     proposed: Option<Finding>,
 ) -> impl Iterator<Item = Finding> {
-    [now].into_iter().chain(proposed.filter(|_| advice.retrial.is_some()))
+    [now].into_iter().chain(proposed.filter(|_| advice.verdict() == Verdict::Change))
 }
 
 fn of_need(advice: &Advice, row: &Assessment) -> Row {
@@ -92,7 +92,7 @@ fn of_need(advice: &Advice, row: &Assessment) -> Row {
 fn achieved(need: Need, finding: Finding) -> String {
     // Rounding must not make a limit look as if it missed the need.
     let demanded = finding.demanded.filter(|_| finding.is_met);
-    match (need, finding.limit.length) {
+    match (need, finding.limit.duration) {
         (_, Err(NoLimit::Unknown)) => "not known".into(),
         (Need::Rules | Need::Period, _) => if finding.is_met { "yes" } else { "no" }.into(),
         (Need::Cut, Ok(length)) if length.is_zero() => "never".into(),
@@ -108,23 +108,25 @@ fn achieved(need: Need, finding: Finding) -> String {
 }
 
 fn note(advice: &Advice, row: &Assessment) -> String {
-    let lock = advice.proposed.unwrap_or(advice.query).run();
-
+    let run = advice.proposed.unwrap_or(advice.query).run();
+    let (lock, setup) = (run.params(), run.setup());
     let notes: Vec<&str> = match row.need {
         Need::Outage => {
-            let restart = (!lock.profile().stores_locks()).then_some(
+            let restart = (!setup.profile().stores_locks()).then_some(
                 "This leaves out a restart or a failover in which the service loses the lock.",
             );
-            let closed = gives_up_when_refused(&lock).then_some(
+            let closed = gives_up_when_refused(&run).then_some(
                 "This is for requests that hang. If they are refused, the client gives up within seconds.",
             );
             restart.into_iter().chain(closed).chain(lock.notes_on(Topic::Outage)).collect()
         }
-        Need::Wait if lock.workload.is_scheduled() => {
+        Need::Wait if setup.workload.kind().is_scheduled() => {
             vec!["This includes up to one period, until the next job is due."]
         }
         Need::Wait => lock.notes_on(Topic::Wait).collect(),
-        Need::Freeze if lock.storage == Policy::Transaction && !lock.profile().has_lease() => {
+        Need::Freeze
+            if setup.check.policy() == Policy::Transaction && !setup.profile().has_lease() =>
+        {
             vec![
                 "This leaves out a timeout of the transaction, which ends longer work and freezes.",
             ]

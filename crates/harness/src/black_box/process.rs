@@ -155,7 +155,7 @@ fn environment(
         ("LOCK_CLIENT", Some(name.to_string())),
         ("LOCK_SERVERS", Some(servers)),
         ("LOCK_WORK", Some(seconds(params.work))),
-        ("LOCK_LEADS", Some(params.workload.keeps_lock().to_string())),
+        ("LOCK_LEADS", Some(params.workload.is_leader().to_string())),
         ("LOCK_SKEW", skew),
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
         // Only our own scripts need these.
@@ -181,7 +181,7 @@ impl Miss {
             Miss::Report(Action::Skips)
         } else if params.tries.is_some() || variant == Some(Variant::HangingReplica) {
             Miss::Report(Action::GivesUp)
-        } else if params.workload.keeps_lock()
+        } else if params.workload.is_leader()
             || matches!(params.profile().protocol, Protocol::Keys(_))
         {
             Miss::AskAgain

@@ -113,7 +113,7 @@ impl<'a> Trial<'a> {
             self.carry_out(operation).await?;
         }
         // A leader's times depend only on its renewals, and Patroni has begun those long before.
-        if self.params.workload.keeps_lock() {
+        if self.params.workload.is_leader() {
             start = faults_start;
         }
         sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;

@@ -162,6 +162,6 @@ impl Client {
     /// Whether bad news can still stop it. A leader has more to write after a write.
     fn is_working(&self) -> bool {
         matches!(self.phase, Phase::Reading | Phase::Working { .. })
-            || self.workload.kind().keeps_lock() && self.phase == Phase::Writing
+            || self.workload.kind().is_leader() && self.phase == Phase::Writing
     }
 }

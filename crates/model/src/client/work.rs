@@ -185,7 +185,7 @@ impl Client {
 
     pub(super) fn give_up(&mut self, why: GaveUp, context: &mut Context) {
         self.task.note_failure();
-        let resigns = self.workload.kind().keeps_lock() && self.hold.is_some();
+        let resigns = self.workload.kind().is_leader() && self.hold.is_some();
         let why = if resigns { GaveUp::Resigned } else { why };
         context.emit(Node::Client(self.id), EventKind::GaveUp { why });
         if resigns && self.phase == Phase::Writing {

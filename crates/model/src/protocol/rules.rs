@@ -167,6 +167,12 @@ pub struct Polling {
     pub is_unlucky: bool,
 }
 
+impl Polling {
+    /// A waiter that retries every 200 ms, and never gives up.
+    pub const DEFAULT: Polling =
+        Polling { retry: Duration::from_millis(200), tries: None, is_unlucky: false };
+}
+
 /// The rules of a lock that is a record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RecordRules {

@@ -23,6 +23,8 @@ pub use shedlock::ShedLock;
 pub use zookeeper::ZooKeeper;
 
 use crate::enumerable::enumerable;
+use crate::protocol::{Polling, ReleaseMode, RenewMode};
+use crate::time::Duration;
 
 enumerable! {
     /// The lock services that can be chosen.
@@ -72,6 +74,92 @@ pub enum Service {
 }
 
 impl Service {
+    /// Returns a service with its default options, whose clients request `lease`. PostgreSQL has no
+    /// lease, and ignores it.
+    pub fn new(kind: ServiceKind, lease: Duration) -> Service {
+        let (polling, release, lag) = (Polling::DEFAULT, ReleaseMode::Safe, Redis::DEFAULT_LAG);
+        match kind {
+            ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: true }),
+            ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper {
+                lease,
+                tick: ZooKeeper::DEFAULT_TICK,
+                max_session: None,
+            }),
+            ServiceKind::Redis => Service::Redis(Redis {
+                lease,
+                polling,
+                counts: false,
+                release,
+                extend: RenewMode::Safe,
+                lag,
+                is_once_per_period: false,
+            }),
+            ServiceKind::Redlock => {
+                Service::Redlock(Redlock { lease, nodes: Redlock::DEFAULT_NODES, polling })
+            }
+            ServiceKind::Chubby => Service::Chubby(Chubby { lease, lockdelay: None }),
+            ServiceKind::Kubernetes => {
+                Service::Kubernetes(Kubernetes { lease, release, is_unlucky: false })
+            }
+            ServiceKind::Postgres => Service::Postgres(Postgres {
+                is_pooled: false,
+                keepalive: Postgres::DEFAULT_KEEPALIVE,
+            }),
+            ServiceKind::ShedLock => {
+                Service::ShedLock(ShedLock { lease, polling, release, lag, dbtime: false })
+            }
+            ServiceKind::Consul => Service::Consul(Consul { lease, lockdelay: None }),
+        }
+    }
+
+    /// Returns the service whose clients request `lease`. PostgreSQL has no lease, and stays as it is.
+    #[must_use]
+    pub fn with_lease(mut self, lease: Duration) -> Service {
+        if let Some(own) = self.lease_mut() {
+            *own = lease;
+        }
+        self
+    }
+
+    /// Returns the lease that clients request, or `None` if the service has no leases. The service may
+    /// [grant](Profile::granted_lease) another one.
+    pub fn requested_lease(mut self) -> Option<Duration> {
+        self.lease_mut().copied()
+    }
+
+    fn lease_mut(&mut self) -> Option<&mut Duration> {
+        match self {
+            Service::Etcd(Etcd { lease, .. })
+            | Service::ZooKeeper(ZooKeeper { lease, .. })
+            | Service::Redis(Redis { lease, .. })
+            | Service::Redlock(Redlock { lease, .. })
+            | Service::Chubby(Chubby { lease, .. })
+            | Service::Kubernetes(Kubernetes { lease, .. })
+            | Service::ShedLock(ShedLock { lease, .. })
+            | Service::Consul(Consul { lease, .. }) => Some(lease),
+            Service::Postgres(_) => None,
+        }
+    }
+
+    /// Returns the service whose polling waiters never give up. If `is_unlucky`, they always draw the
+    /// wait that delays them most.
+    pub(crate) fn with_endless_polling(mut self, is_unlucky: bool) -> Service {
+        match &mut self {
+            Service::Redis(Redis { polling, .. })
+            | Service::Redlock(Redlock { polling, .. })
+            | Service::ShedLock(ShedLock { polling, .. }) => {
+                *polling = Polling { tries: None, is_unlucky, ..*polling };
+            }
+            Service::Kubernetes(service) => service.is_unlucky = is_unlucky,
+            Service::Etcd(_)
+            | Service::ZooKeeper(_)
+            | Service::Chubby(_)
+            | Service::Postgres(_)
+            | Service::Consul(_) => {}
+        }
+        self
+    }
+
     /// Which service it is, without its options.
     pub fn kind(&self) -> ServiceKind {
         match self {

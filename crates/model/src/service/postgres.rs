@@ -39,6 +39,9 @@ pub struct Postgres {
 }
 
 impl Postgres {
+    /// The default of Linux, which waits two hours and then sends nine probes (`tcp(7)`).
+    pub const DEFAULT_KEEPALIVE: Duration = Duration::from_secs(7_200 + 9 * 75);
+
     pub(super) fn profile(&self) -> Profile {
         let is_pooled = self.is_pooled;
         Profile {

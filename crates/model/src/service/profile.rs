@@ -150,6 +150,21 @@ impl Profile {
         }
     }
 
+    /// Returns how long the server keeps the connection of a silent host, or zero if the lock does not
+    /// depend on a connection.
+    pub fn keepalive(&self) -> Duration {
+        if let Protocol::Connection(rules) = self.protocol {
+            rules.keepalive
+        } else {
+            Duration::ZERO
+        }
+    }
+
+    /// Returns after how many attempts a waiter gives up, or `None` if it never does.
+    pub fn max_attempts(&self) -> Option<u32> {
+        if let Protocol::Keys(rules) = self.protocol { rules.polling.tries } else { None }
+    }
+
     /// What a client takes off its lease for clocks that run at different rates.
     pub fn drift_allowance(&self) -> Duration {
         if let Protocol::Keys(rules) = self.protocol {

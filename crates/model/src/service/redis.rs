@@ -54,6 +54,9 @@ pub struct Redis {
 }
 
 impl Redis {
+    /// The replication lag that the model assumes by default.
+    pub const DEFAULT_LAG: Duration = Duration::from_millis(100);
+
     pub(super) fn profile(&self) -> Profile {
         let counts = self.counts;
         Profile {

@@ -32,6 +32,9 @@ pub struct Redlock {
 }
 
 impl Redlock {
+    /// The number of servers in the examples of Redis's description of the algorithm.
+    pub const DEFAULT_NODES: u8 = 5;
+
     pub(super) fn profile(&self) -> Profile {
         let granted_lease = Duration::from_millis(self.lease.as_millis());
         Profile {

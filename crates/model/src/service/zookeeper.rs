@@ -45,6 +45,9 @@ pub struct ZooKeeper {
 }
 
 impl ZooKeeper {
+    /// The `tickTime` of ZooKeeper's sample configuration.
+    pub const DEFAULT_TICK: Duration = Duration::from_secs(2);
+
     /// The longest session in ticks, unless `maxSessionTimeout` is set.
     pub const MOST_TICKS: u64 = 20;
 

@@ -47,8 +47,8 @@ impl WorkloadKind {
         }
     }
 
-    /// Whether a holder keeps the lock after a write, until it is stopped.
-    pub fn keeps_lock(self) -> bool {
+    /// Whether this is leader election: a holder keeps the lock after a write, until it is stopped.
+    pub fn is_leader(self) -> bool {
         match self {
             WorkloadKind::Leader => true,
             WorkloadKind::Update | WorkloadKind::Cron => false,
@@ -57,7 +57,7 @@ impl WorkloadKind {
 
     /// Whether clients do their work again and again, so that a run lasts until its last fault.
     pub fn repeats(self) -> bool {
-        self.is_scheduled() || self.keeps_lock()
+        self.is_scheduled() || self.is_leader()
     }
 }
 
@@ -123,6 +123,15 @@ impl Workload {
     /// The minimum hold; zero if there is none.
     pub fn hold(self) -> Duration {
         self.release().map_or(Duration::ZERO, |release| release.hold)
+    }
+
+    /// Returns the workload without a minimum hold.
+    #[must_use]
+    pub(crate) fn without_hold(mut self) -> Workload {
+        if let Workload::Update { release, .. } | Workload::Cron { release, .. } = &mut self {
+            release.hold = Duration::ZERO;
+        }
+        self
     }
 
     /// Whether a client releases the lock before its write is confirmed.

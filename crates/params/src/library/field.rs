@@ -38,8 +38,8 @@ impl When {
             When::Always => true,
             When::Renewing => params.renews(),
             When::NotRenewing => !params.renews(),
-            When::Leading => params.workload.keeps_lock(),
-            When::NotLeading => !params.workload.keeps_lock(),
+            When::Leading => params.workload.is_leader(),
+            When::NotLeading => !params.workload.is_leader(),
         }
     }
 }

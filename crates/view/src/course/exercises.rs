@@ -4,9 +4,9 @@ use locksim_model::FaultKind::{
     Back, Crash, Delay, Failover, Hang, Jump, Lose, Outage, Partition, Pause, Restart, Split, Stop,
 };
 use locksim_model::Property::{Duplicate, LeaseOverlap, LostUpdate, Stepdown, Stuck};
+use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
 use locksim_params::schema::{LEASE, MARK, STORAGE};
-use locksim_params::{Bounds, Kinds};
 
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
@@ -15,7 +15,7 @@ use super::Goal::{Break, Defend, ShortestLease};
 const COMMON: &[FaultKind] = &[Pause, Crash, Delay, Partition, Jump, Restart, Failover];
 
 const fn bounds(property: Property, max_faults: u8, kinds: &[FaultKind]) -> Bounds {
-    Bounds { property, max_faults, kinds: Kinds::of(kinds) }
+    Bounds { property, max_faults, kinds: FaultKinds::of(kinds) }
 }
 
 /// All exercises. Links name them by their place, from 1, so new ones go at the end.

@@ -1,10 +1,10 @@
 //! Judges an answer to an exercise.
 
-use locksim_analysis::limits::{Limits, worst_freeze};
-use locksim_analysis::search::{Search, SearchAnswer};
 use locksim_analysis::{Run, explain};
-use locksim_model::{Duration, FaultList, Outcome, Property, ServiceKind};
-use locksim_params::{Params, Query};
+use locksim_model::limits::{Disruption, Limits, ToleranceSearch};
+use locksim_model::search::{Search, SearchAnswer};
+use locksim_model::{Duration, FaultList, Outcome, Property, ServiceKind, Setup};
+use locksim_params::{Query, Resolved};
 
 use super::{Exercise, Goal};
 use crate::text::limits::{ASSUMPTIONS, rows};
@@ -23,7 +23,7 @@ pub struct Grade {
     /// How far the search went, if the result rests on its finding nothing.
     pub bounds: Option<String>,
     /// The strongest attack on a defence, to show in place of the answer's own run.
-    pub attack: Option<Params>,
+    pub attack: Option<Resolved>,
 }
 
 impl Grade {
@@ -35,7 +35,7 @@ impl Grade {
 
 /// A student's run that has to do a certain harm.
 pub struct Attack {
-    params: Params,
+    run: Resolved,
     harm: Property,
 }
 
@@ -43,7 +43,7 @@ impl Attack {
     /// Grades by a run and its verdict, so that a page that shows them need not simulate twice.
     /// `None` if that is another run.
     pub fn grade_by(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
-        (run.params == self.params).then(|| of_attack(self.harm, run, verdict))
+        (run.resolved == self.run).then(|| of_attack(self.harm, run, verdict))
     }
 }
 
@@ -58,7 +58,7 @@ pub enum Grading {
         /// The goal of the exercise.
         goal: Goal,
         /// The student's run.
-        params: Box<Params>,
+        answer: Box<Resolved>,
         /// The search.
         search: Box<Search>,
     },
@@ -67,25 +67,21 @@ pub enum Grading {
 impl Grading {
     /// Begins to grade a link.
     pub fn new(exercise: &Exercise, link: &Query) -> Grading {
-        let (answer, goal) = (exercise.open(*link), exercise.goal);
-        if let Some(rule) = exercise.broken_rule(&answer) {
+        let (answer, goal) = (exercise.open(link), exercise.goal);
+        if let Some(rule) = exercise.broken_rule(answer.run()) {
             return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
         }
-        let params = answer.params.settled();
-        let search = |base: Params, bounds| Grading::Searching {
+        let run = *answer.run();
+        let search = |base: Resolved, bounds| Grading::Searching {
             goal,
-            search: Search::new(&base, bounds).into(),
-            params: params.into(),
+            search: Search::within(base.search_space(bounds)).into(),
+            answer: run.into(),
         };
         match goal {
-            Goal::Break(bounds) if answer.view.impossible => {
-                search(without_faults(&params), bounds)
-            }
-            Goal::Break(bounds) => {
-                Grading::Attacking(Attack { params, harm: bounds.property }.into())
-            }
-            Goal::Defend(bounds) => search(params, bounds),
-            Goal::ShortestLease => Grading::Done(of_lease(&params).into()),
+            Goal::Break(bounds) if answer.view.impossible => search(without_faults(&run), bounds),
+            Goal::Break(bounds) => Grading::Attacking(Attack { run, harm: bounds.property }.into()),
+            Goal::Defend(bounds) => search(run, bounds),
+            Goal::ShortestLease => Grading::Done(of_lease(&run).into()),
         }
     }
 
@@ -95,16 +91,16 @@ impl Grading {
         match self {
             Grading::Done(_) => false,
             Grading::Attacking(attack) => {
-                let run = Run::of(attack.params);
+                let run = Run::of(&attack.run);
                 let grade = of_attack(attack.harm, &run, &verdict(&run, &explain(&run)));
                 *self = Grading::Done(grade.into());
                 false
             }
-            Grading::Searching { goal, params, search } => {
+            Grading::Searching { goal, answer, search } => {
                 if search.advance(steps) {
                     return true;
                 }
-                *self = Grading::Done(of_search(*goal, params, search).into());
+                *self = Grading::Done(of_search(*goal, answer, search).into());
                 false
             }
         }
@@ -145,22 +141,22 @@ fn of_attack(harm: Property, run: &Run, verdict: &Verdict) -> Grade {
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
 }
 
-fn without_faults(params: &Params) -> Params {
-    Params { faults: FaultList::default(), ..params.as_custom() }.settled()
+fn without_faults(run: &Resolved) -> Resolved {
+    run.to_custom().edit(|params| params.faults = FaultList::default())
 }
 
 /// Whether the faults of a run would do a harm if the lock were a key in a single Redis.
-fn beats_redis(params: &Params, harm: Property) -> bool {
-    harm.is_in(&Outcome::of(Params { service: ServiceKind::Redis, ..*params }.setup()))
+fn beats_redis(run: &Resolved, harm: Property) -> bool {
+    harm.is_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
 }
 
-fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
-    let found = search.findings();
+fn of_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
+    let found = search.result();
     let is_claim = matches!(goal, Goal::Break(_));
-    let base = if is_claim { without_faults(params) } else { *params };
-    let summary = SearchSummary::new(&base, &search.bounds(), &found);
+    let base = if is_claim { without_faults(answer) } else { *answer };
+    let summary = SearchSummary::new(&base, search.bounds(), &found);
     if found.answer() == SearchAnswer::No {
-        if is_claim && !beats_redis(params, search.bounds().property) {
+        if is_claim && !beats_redis(answer, search.bounds().property) {
             let reason = "A guess does not count. Set up faults that would do it with Redis, and say it again.";
             return Grade::new(false, "Show your best attempt.", reason.into());
         }
@@ -169,13 +165,13 @@ fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
         let reason = format!("The search tried {tried}. It found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
-    match found.counterexample {
+    match summary.counterexample.map(|it| it.run) {
         // The run would give the solution away.
         Some(_) if is_claim => {
             Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
         }
         Some(attack) => {
-            let run = Run::of(attack);
+            let run = Run::of(&attack);
             let verdict = verdict(&run, &explain(&run));
             let reason = format!("{} {}", verdict.title, verdict.reason);
             Grade {
@@ -187,19 +183,20 @@ fn of_search(goal: Goal, params: &Params, search: &Search) -> Grade {
     }
 }
 
-fn of_lease(params: &Params) -> Grade {
-    let limits = Limits::of(params);
-    let (lease, freeze) = (seconds(limits.lease), seconds(params.pause));
+fn of_lease(answer: &Resolved) -> Grade {
+    let (lock, pause) = (answer.setup(), answer.params().pause);
+    let limits = Limits::of(lock);
+    let (lease, freeze) = (seconds(limits.lease), seconds(pause));
     let holds =
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
-    let shorter = Params { lease: limits.lease.saturating_sub(Duration::from_secs(1)), ..*params };
-    let grade = if !limits.survives(params.pause) {
-        let [longest, ..] = rows(&limits, params).map(|row| row.answer);
+    let shorter = lock.service.with_lease(limits.lease.saturating_sub(Duration::from_secs(1)));
+    let grade = if !limits.tolerates_pause(pause) {
+        let [longest, ..] = rows(&limits, lock).map(|row| row.answer);
         let reason = format!(
             "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. The limit is {longest}. That is a little less than two thirds of the lease, since the next renewal still has to reach etcd."
         );
         Grade::new(false, "This run beats your lease.", reason)
-    } else if Limits::of(&shorter).survives(params.pause) {
+    } else if Limits::of(&Setup { service: shorter, ..*lock }).tolerates_pause(pause) {
         Grade::new(false, "A shorter lease holds too.", holds)
     } else {
         Grade {
@@ -207,5 +204,6 @@ fn of_lease(params: &Params) -> Grade {
             ..Grade::new(true, "No shorter lease holds.", holds)
         }
     };
-    Grade { attack: Some(worst_freeze(params)), ..grade }
+    let worst = ToleranceSearch::new(lock, Disruption::Pause).worst_injection().lasting(pause);
+    Grade { attack: answer.reproduce(&worst), ..grade }
 }

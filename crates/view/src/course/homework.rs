@@ -3,7 +3,7 @@
 //! Students paste their links into e-mails, forms and chats. So a link can stand anywhere in a line:
 //! between words, in quotes or brackets, in HTML or in a field of a CSV file.
 
-use locksim_params::{Notice, Query};
+use locksim_params::{Notice, Query, ResolvedQuery};
 
 /// What every answer has in its query.
 const KEY: &str = "exercise=";
@@ -16,7 +16,7 @@ pub struct Submission {
     /// The name before it in its line, or else the last one above it. Empty if there is none.
     pub student: String,
     /// The answer, or the mistakes in its link.
-    pub answer: Result<Query, String>,
+    pub answer: Result<ResolvedQuery, String>,
 }
 
 /// All answers in a text, in order.
@@ -68,7 +68,7 @@ fn links(line: &str) -> Vec<(usize, &str)> {
 }
 
 /// Reads a query. A list of faults has commas too, so only the parser can tell where a field ends.
-fn answer(text: &str) -> Result<Query, String> {
+fn answer(text: &str) -> Result<ResolvedQuery, String> {
     let read = |text: &str| {
         let (query, notices) = Query::parse(text.trim_end_matches(['.', ',', ';', ':', '?']));
         // Chats and mail programs add keys of their own.

@@ -1,7 +1,7 @@
 //! The lesson: where a run stands in the [`CHAPTERS`], and what comes before and after it.
 
 use locksim_analysis::Run;
-use locksim_params::Query;
+use locksim_params::{Query, ResolvedQuery};
 
 use super::chapters::{CHAPTERS, NUMBERED};
 
@@ -32,7 +32,7 @@ pub struct Stop {
 
 impl Stop {
     /// What its link says.
-    pub fn query(&self) -> Query {
+    pub fn query(&self) -> ResolvedQuery {
         Query::parse(self.link).0
     }
 }
@@ -40,7 +40,7 @@ impl Stop {
 impl Chapter {
     /// The runs of its stops. Their pictures share one scale.
     pub fn runs(&self) -> Vec<Run> {
-        self.stops.iter().map(|stop| Run::of(stop.query().params)).collect()
+        self.stops.iter().map(|stop| Run::of(stop.query().run())).collect()
     }
 }
 
@@ -66,8 +66,8 @@ impl Position {
     }
 
     /// The stop that a link shows, if it shows one.
-    pub fn of(query: &Query) -> Option<Position> {
-        let shown = |query: &Query| (query.params.settled(), query.view.is_veiled());
+    pub fn of(query: &ResolvedQuery) -> Option<Position> {
+        let shown = |query: &ResolvedQuery| (*query.run(), query.view.is_veiled());
         let wanted = shown(query);
         Position::all().find(|it| shown(&it.stop().query()) == wanted)
     }

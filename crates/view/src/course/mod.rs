@@ -15,7 +15,8 @@ pub use grading::{Attack, Grade, Grading};
 pub use homework::{Submission, submissions};
 pub use lesson::{Chapter, Position, Stop};
 use locksim_model::ClientId;
-use locksim_params::{Bounds, KEYS, Key, Keyword, Params, Query, faults, schema};
+use locksim_model::search::Bounds;
+use locksim_params::{KEYS, Key, Keyword, Params, Query, Resolved, ResolvedQuery, faults, schema};
 
 use crate::text::{list, number};
 
@@ -67,7 +68,7 @@ impl Exercise {
     }
 
     /// The same link, with what it leaves out: the start if it has no run, or the scenario of a defence.
-    pub fn open(&self, link: Query) -> Query {
+    pub fn open(&self, link: &Query) -> ResolvedQuery {
         let (start, usual) = (Query::parse(self.start).0.params, Params::default());
         let params = match self.goal {
             _ if link.params == usual => start,
@@ -76,31 +77,29 @@ impl Exercise {
             }
             Goal::Break(_) | Goal::Defend(_) | Goal::ShortestLease => link.params,
         };
-        Query { params, ..link }
+        Query { params, ..*link }.resolve()
     }
 
     /// Why a link is no answer, if it changes something that is locked.
-    pub fn broken_rule(&self, answer: &Query) -> Option<String> {
-        let (start, params) =
-            (Query::parse(self.start).0.params.settled(), answer.params.settled());
+    pub fn broken_rule(&self, answer: &Resolved) -> Option<String> {
+        let start = *Query::parse(self.start).0.run();
         // A scenario is only a short way to write faults.
-        let [locked, given] = [start, params].map(|it| Query::from(it.as_custom()));
+        let [locked, given] = [&start, answer].map(|it| *it.to_custom().params());
         let is_free = |key: &'static Key| {
             self.keys.contains(&key)
                 || *key == schema::JOB
-                    && start.setup().clients[ClientId::A] == params.setup().clients[ClientId::A]
+                    && start.setup().clients[ClientId::A] == answer.setup().clients[ClientId::A]
                 || matches!(self.goal, Goal::Break(_))
-                    && (*key == schema::FAULTS || !(key.matters)(&locked.params))
+                    && (*key == schema::FAULTS || !(key.matters)(&locked))
         };
-        let is_changed =
-            |key: &&&'static Key| !is_free(key) && (key.get)(&locked) != (key.get)(&given);
+        let is_changed = |key: &&&'static Key| !is_free(key) && locked.get(key) != given.get(key);
         if let Some(key) = KEYS.iter().find(is_changed) {
-            let [locked, given] = [locked, given].map(|it| key.kind.print((key.get)(&it)));
+            let [locked, given] = [locked, given].map(|it| key.kind.print(it.get(key)));
             let locked = if locked.is_empty() { "none" } else { &locked };
             return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
         }
         let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
-        let all = params.setup().faults;
+        let all = answer.setup().faults;
         if let Some(fault) = all.iter().find(|it| !kinds.contains(it.kind)) {
             let allowed: Vec<String> = kinds.iter().map(|kind| kind.word().into()).collect();
             let (fault, allowed) = (faults::print_fault(fault), list(&allowed));

@@ -247,7 +247,7 @@ mod tests {
     use super::*;
 
     fn axis(query: &str, width: f64) -> (Run, TimeAxis) {
-        let run = Run::of(Query::parse(query).0.params);
+        let run = Run::of(Query::parse(query).0.run());
         let axis = TimeAxis::new(&[&run], width);
         (run, axis)
     }

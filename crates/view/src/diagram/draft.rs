@@ -2,7 +2,7 @@
 
 use locksim_analysis::Run;
 use locksim_model::{Budget, Recording};
-use locksim_params::Params;
+use locksim_params::Resolved;
 
 use super::scene::{Place, Runs, Scene};
 use crate::text::Verdict;
@@ -17,7 +17,7 @@ pub struct Draft {
 impl Draft {
     /// Nothing has happened in it yet.
     pub fn new(runs: Runs) -> Draft {
-        let recording = |params: Params| Recording::new(params.setup());
+        let recording = |run: Resolved| Recording::new(*run.setup());
         Draft { runs, own: recording(runs.own), other: runs.other.map(recording) }
     }
 
@@ -38,7 +38,7 @@ impl Draft {
         judge: impl FnOnce(&Run) -> Option<Verdict>,
     ) -> Option<Scene> {
         let sorted =
-            |(params, recording): (Params, Recording)| Run::from_trace(params, recording.finish());
+            |(run, recording): (Resolved, Recording)| Run::from_trace(&run, recording.finish());
         let run = self.runs.shown(sorted((self.runs.own, self.own)));
         let verdict = judge(&run)?;
         Some(Scene::told(run, verdict, self.runs.other.zip(self.other).map(sorted), place))

@@ -131,13 +131,13 @@ impl TextColumn {
 
 #[cfg(test)]
 mod tests {
-    use locksim_params::Params;
+    use locksim_params::Resolved;
 
     use super::*;
 
     #[test]
     fn a_poster_is_as_large_as_what_is_on_it_however_long_the_link_is() {
-        let scene = Scene::new(Params::default());
+        let scene = Scene::new(Resolved::default());
         let poster = poster(&scene, &"https://your.host/locks/?faults=".repeat(20));
         let texts: Vec<&Text> = poster
             .shapes

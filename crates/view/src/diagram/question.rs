@@ -81,7 +81,7 @@ mod tests {
 
     fn asked(link: &str) -> Question {
         let query = Query::parse(link).0;
-        Question::new(&Run::of(query.params), query.view.quiz.expect("something is asked"))
+        Question::new(&Run::of(query.run()), query.view.quiz.expect("something is asked"))
     }
 
     fn seconds(at: Time) -> f64 {

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::{Budget, Duration, Time};
-use locksim_params::{Params, Query, Quiz};
+use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
 
 use super::axis;
 use super::axis::TimeAxis;
@@ -38,21 +38,21 @@ pub struct Scene {
 /// All of a link that its scene depends on.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Runs {
-    /// The run, settled.
-    pub own: Params,
-    /// The run that it is compared with, settled.
-    pub other: Option<Params>,
+    /// The run itself.
+    pub own: Resolved,
+    /// The run that it is compared with.
+    pub other: Option<Resolved>,
     /// Whether only what A knows is shown.
     pub is_veiled: bool,
 }
 
 impl Runs {
     /// Those of a link.
-    pub fn of(query: &Query) -> Runs {
+    pub fn of(query: &ResolvedQuery) -> Runs {
         let is_veiled = query.view.is_veiled();
         // The other run could give away the answer to a question, or what is behind the veil.
-        let other = query.other().filter(|_| query.view.quiz.is_none() && !is_veiled);
-        Runs { own: query.params.settled(), other: other.map(|it| it.params.settled()), is_veiled }
+        let other = query.compared().filter(|_| query.view.quiz.is_none() && !is_veiled);
+        Runs { own: *query.run(), other: other.copied(), is_veiled }
     }
 
     /// What is shown of the run. Behind the veil, nothing is made from the rest.
@@ -62,14 +62,14 @@ impl Runs {
 
     /// The link that has all that the verdict depends on.
     pub fn link(&self) -> String {
-        let mut query = Query::from(self.own);
+        let mut query = Query::from(*self.own.params());
         query.view.veil = self.is_veiled;
         query.print()
     }
 
     /// The verdict on the run. With a long run, that can take seconds.
     pub fn verdict(&self) -> Verdict {
-        full_verdict(&self.shown(Run::of(self.own)))
+        full_verdict(&self.shown(Run::of(&self.own)))
     }
 }
 
@@ -144,16 +144,16 @@ pub struct Held {
 
 impl Scene {
     /// A run alone, on the page.
-    pub fn new(params: Params) -> Scene {
-        Scene::of(&params.into(), Place::Page)
+    pub fn new(run: Resolved) -> Scene {
+        Scene::of(&run.into(), Place::Page)
     }
 
     /// The scene of a link, however long that takes.
-    pub fn of(query: &Query, place: Place) -> Scene {
+    pub fn of(query: &ResolvedQuery, place: Place) -> Scene {
         let runs = Runs::of(query);
-        let run = runs.shown(Run::of(runs.own));
+        let run = runs.shown(Run::of(&runs.own));
         let verdict = full_verdict(&run);
-        Scene::told(run, verdict, runs.other.map(Run::of), place)
+        Scene::told(run, verdict, runs.other.as_ref().map(Run::of), place)
     }
 
     /// The same, unless a reader would notice the wait. Then it takes a [`Draft`].
@@ -195,10 +195,10 @@ impl Scene {
     /// Whether the picture should keep the scale of an earlier run. It does if only the lease or
     /// the pause is another, unless this run would become too small.
     pub fn keeps_scale_of(&self, earlier: &Run) -> bool {
-        let Params { lease, pause, .. } = self.run.params;
+        let Params { lease, pause, .. } = *self.run.params();
         let length = |run: &Run| run.end.since(Time::ZERO);
         !self.run.is_veiled
-            && self.run.params == Params { lease, pause, ..earlier.params }
+            && *self.run.params() == Params { lease, pause, ..*earlier.params() }
             && length(earlier) <= length(&self.run) * 4
     }
 

@@ -4,26 +4,27 @@ use locksim_analysis::Run;
 use locksim_analysis::comparison::Difference;
 use locksim_model::{Fault, FaultList, Policy};
 use locksim_params::faults::print_fault;
-use locksim_params::{Against, Query, Value, other_check, schema};
+use locksim_params::{Against, Query, Resolved, ResolvedQuery, Value, other_check, schema};
 
 use super::log::log;
 use super::names::{instant, policy_name, service_name, unbroken};
 use super::settings;
 
 /// A name for each of two runs that says in what it differs from the other.
-pub fn names(this: &Query, that: &Query) -> [String; 2] {
+pub fn names(this: &Resolved, that: &Resolved) -> [String; 2] {
     [name(this, that), name(that, this)]
 }
 
 /// The settings in which a run differs from another, without those that make no difference to it.
-fn name(this: &Query, that: &Query) -> String {
-    let parts = that.differences(this).filter_map(|key| {
-        let value = match [(key.get)(this), (key.get)(that)] {
+fn name(this: &Resolved, that: &Resolved) -> String {
+    let [own, other] = [this, that].map(|it| Query::from(*it.params()));
+    let parts = other.differences(&own).filter_map(|key| {
+        let value = match [this, that].map(|it| it.params().get(key)) {
             [Value::Faults(these), Value::Faults(those)] => faults(&these, &those),
             _ if key == &schema::LIBRARY => {
                 return Some(format!(
                     "Library: {}",
-                    this.params.library().map_or("none", |it| it.name)
+                    this.params().library().map_or("none", |it| it.name)
                 ));
             }
             _ => settings::value(key, this),
@@ -64,11 +65,11 @@ pub fn parting(difference: Difference, runs: [&Run; 2]) -> String {
 }
 
 /// The lower run in words that follow "below".
-pub fn against_name(against: Against, query: &Query) -> String {
+pub fn against_name(against: Against, query: &ResolvedQuery) -> String {
     match against {
         Against::Check => check_name(query),
         Against::Service(service) => {
-            let (own, other) = (query.settled().params, against.beside(query, None).other());
+            let (own, other) = (query.run().params(), against.beside(query, None).other());
             // Another service may not have what the storage checks.
             let lacks = other.is_some_and(|other| other.params.storage != own.storage);
             let check = if lacks { ", and without a check" } else { "" };
@@ -79,8 +80,8 @@ pub fn against_name(against: Against, query: &Query) -> String {
 }
 
 /// The same with another check, in words that follow "the same".
-pub fn check_name(query: &Query) -> String {
-    match other_check(&query.params.settled()) {
+pub fn check_name(query: &ResolvedQuery) -> String {
+    match other_check(query.run().params()) {
         Policy::Any => "without a check".into(),
         check => format!("with {}", policy_name(check)),
     }
@@ -93,7 +94,7 @@ mod tests {
     fn named(link: &str) -> [String; 2] {
         let (query, notices) = Query::parse(link);
         assert_eq!(notices, [], "{link}");
-        names(&query, &query.other().expect("there is another run"))
+        names(query.run(), query.compared().expect("there is another run"))
     }
 
     #[test]
@@ -140,7 +141,7 @@ mod tests {
     fn a_service_without_tokens_is_compared_with_versions() {
         let redlock = Query::parse("service=redlock").0;
         assert_eq!(check_name(&redlock), "with versions");
-        assert_eq!(check_name(&Query::default()), "with fencing tokens");
+        assert_eq!(check_name(&ResolvedQuery::default()), "with fencing tokens");
         assert_eq!(check_name(&Query::parse("storage=fencing").0), "without a check");
     }
 }

@@ -1,17 +1,16 @@
 //! The words of the panel that changes faults.
 
 use locksim_analysis::editor::{FaultTimes, offered};
-use locksim_model::{Anchor, ClientId, Fault, Node, Time};
-use locksim_params::Params;
+use locksim_model::{Anchor, ClientId, Fault, Node, Setup, Time};
 
 use super::faults::fault_choice;
 use super::phrases::seconds;
 
 /// The name of a client or a server, for the beginning of a sentence.
-pub fn victim_name(who: Node, params: &Params) -> String {
+pub fn victim_name(who: Node, setup: &Setup) -> String {
     match who {
         Node::Client(client) => client.to_string(),
-        Node::Server(server) if params.setup().servers() > 1 => {
+        Node::Server(server) if setup.servers() > 1 => {
             format!("Server {}", server.number())
         }
         Node::Server(_) => "The lock service".into(),
@@ -36,7 +35,7 @@ pub fn beginning_name(beginning: Option<(ClientId, Anchor)>) -> String {
 }
 
 /// What a press on the picture would add at a moment.
-pub fn press_hint(fault: &Fault, at: Time, params: &Params) -> String {
-    let who = victim_name(fault.target.victim(), params);
+pub fn press_hint(fault: &Fault, at: Time, setup: &Setup) -> String {
+    let who = victim_name(fault.target.victim(), setup);
     format!("{who} {} at {}", fault_choice(fault), seconds(at.since(Time::ZERO)))
 }

@@ -1,7 +1,7 @@
 //! The settings of a library in words.
 
 use locksim_model::FaultKind;
-use locksim_params::Params;
+use locksim_params::Resolved;
 use locksim_params::library::{BrokenRule, Relation};
 
 use super::names::exact;
@@ -19,7 +19,8 @@ pub struct Printed {
 }
 
 /// The settings of a run for its library. `None` without a library.
-pub fn printed(params: &Params) -> Option<Printed> {
+pub fn printed(run: &Resolved) -> Option<Printed> {
+    let params = run.params();
     let library = params.library()?;
     let (name, version) = (library.name, library.version);
     if let Some(snippet) = params.snippet() {
@@ -32,8 +33,7 @@ pub fn printed(params: &Params) -> Option<Printed> {
         let unit = if is_number { field.unit.symbol() } else { "" };
         format!("{}: {value} {unit}", field.name).trim_end().into()
     });
-    let query = (*params).into();
-    let duties = params.own_duties().map(|key| format!("Also: {}.", statement(key, &query)));
+    let duties = params.own_duties().map(|key| format!("Also: {}.", statement(key, run)));
     let origin = match library.program() {
         Some(_) => {
             "We did not run this combination of settings, so there is no code for it.".into()
@@ -45,8 +45,9 @@ pub fn printed(params: &Params) -> Option<Printed> {
 }
 
 /// Why the library would not accept these settings, if it would not.
-pub fn why_refused(params: &Params) -> Option<String> {
-    let BrokenRule { library, field, relation, value, bound, bound_name } = params.broken_rule()?;
+pub fn why_refused(run: &Resolved) -> Option<String> {
+    let BrokenRule { library, field, relation, value, bound, bound_name } =
+        run.params().broken_rule()?;
     let relation = match relation {
         Relation::Below => "must be below",
         Relation::AtMost => "must not be above",

@@ -1,8 +1,7 @@
 //! The limits in words.
 
-use locksim_analysis::limits::{Limit, Limits, Loss, NoLimit};
-use locksim_model::{Duration, OutageForm, Policy};
-use locksim_params::Params;
+use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit};
+use locksim_model::{Duration, OutageForm, Policy, Setup};
 
 use super::names::{exact, unbroken};
 use super::services::service_words;
@@ -18,11 +17,11 @@ pub struct Row {
     /// The answer. A length is rounded to its safe side.
     pub answer: String,
     /// The run that shows it.
-    pub witness: Option<Params>,
+    pub witness: Option<Setup>,
 }
 
 fn answer(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
-    match limit.length {
+    match limit.duration {
         Ok(length) => length_of(round(length)),
         Err(NoLimit::Unbounded) => unbounded.into(),
         Err(NoLimit::Impossible) => "none".into(),
@@ -48,10 +47,12 @@ fn precision(length: Duration) -> Duration {
     })
 }
 
+/// Rounds a duration down to at most two units.
 pub fn floor(length: Duration) -> Duration {
     precision(length) * (length.as_millis() / precision(length).as_millis())
 }
 
+/// Rounds a duration up to at most two units.
 pub fn ceiling(length: Duration) -> Duration {
     length.round_up(precision(length))
 }
@@ -62,18 +63,21 @@ pub fn length_of(length: Duration) -> String {
 }
 
 /// What a reader has to know about the limits of a lock, besides [`ASSUMPTIONS`].
-pub fn caveats(lock: &Params) -> impl Iterator<Item = &'static str> {
+pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
     let replication = "The check in a transaction assumes synchronous replication. A replica that lags can lose commits.";
-    let of_service = service_words(lock.service).limits.filter(|_| !lock.profile().is_pooled());
-    of_service.into_iter().chain((lock.storage == Policy::Transaction).then_some(replication))
+    let of_service =
+        service_words(lock.service.kind()).limits.filter(|_| !lock.profile().is_pooled());
+    of_service
+        .into_iter()
+        .chain((lock.check.policy() == Policy::Transaction).then_some(replication))
 }
 
 /// Returns the table of limits for a lock.
-pub fn rows(limits: &Limits, lock: &Params) -> [Row; 4] {
-    let (form, outage) = limits.outage();
-    let worst_form = match outage.length {
+pub fn rows(limits: &Limits, lock: &Setup) -> [Row; 4] {
+    let OutageLimit { form, limit: outage } = limits.worst_outage();
+    let worst_form = match outage.duration {
         Ok(_) | Err(NoLimit::Impossible)
-            if limits.outages.iter().any(|(_, it)| it.length != outage.length) =>
+            if limits.outages.iter().any(|it| it.limit.duration != outage.duration) =>
         {
             format!(", {}", condition(form))
         }
@@ -81,15 +85,15 @@ pub fn rows(limits: &Limits, lock: &Params) -> [Row; 4] {
         Err(_) => String::new(),
     };
     let loss = match limits.loss {
-        Loss::Found(_) => "Yes",
-        Loss::RuledOut => "No",
-        Loss::NotFound => "Maybe",
+        DataLoss::Found(_) => "Yes",
+        DataLoss::RuledOut => "No",
+        DataLoss::NotFound => "Maybe",
     };
     [
         Row {
             question: "Longest freeze that never costs the lock",
-            answer: answer(limits.freeze, "any", floor),
-            witness: Some(limits.freeze.witness),
+            answer: answer(limits.pause, "any", floor),
+            witness: Some(limits.pause.witness),
         },
         Row {
             question: "Longest outage that a holder survives",
@@ -98,11 +102,11 @@ pub fn rows(limits: &Limits, lock: &Params) -> [Row; 4] {
         },
         Row {
             question: "Longest wait after a crash",
-            answer: answer(limits.takeover, "endless", ceiling),
-            witness: Some(limits.takeover.witness),
+            answer: answer(limits.failover, "endless", ceiling),
+            witness: Some(limits.failover.witness),
         },
         Row {
-            question: if lock.workload.is_scheduled() {
+            question: if lock.workload.kind().is_scheduled() {
                 "Can some delay send the e-mail twice?"
             } else {
                 "Can one fault lose data?"

@@ -4,7 +4,7 @@ use locksim_model::{
     ClientId, Duration, Node, OutcomeClass, Policy, Ppm, ServerId, ServiceKind, Setup, Time,
     WorkloadKind,
 };
-use locksim_params::{Params, Renewal, Scenario, in_units};
+use locksim_params::{Params, Renewal, Resolved, Scenario, in_units};
 
 use super::services::service_words;
 
@@ -136,10 +136,12 @@ pub fn server_name(server: ServerId, setup: &Setup) -> String {
 }
 
 /// Who renews the lease of a holder, if that is left to the library.
-pub fn renewal_meaning(params: &Params) -> &'static str {
+pub fn renewal_meaning(run: &Resolved) -> &'static str {
+    let params = run.params();
+    let library_renews = run.setup().profile().library_renews;
     match (params.renew, params.scenario) {
         (Renewal::On | Renewal::Off | Renewal::Work, _) => "",
-        (Renewal::Auto, Scenario::Delay) if params.profile().library_renews => {
+        (Renewal::Auto, Scenario::Delay) if library_renews => {
             "Here renewals stop at the write. A client that renewed until its write is answered would keep the lock."
         }
         (Renewal::Auto, _) => service_words(params.service).renewal,

@@ -1,8 +1,13 @@
 //! The result of a search in words.
 
-use locksim_analysis::search::{Counterexample, Findings, Obstacle, Scope, SearchAnswer};
-use locksim_model::{Anchor, Duration, Extent, Fault, FaultKind, Start, TargetKind, Trial};
-use locksim_params::{Bounds, Kinds, Params, ranges};
+use locksim_model::search::{
+    Bounds, FaultKinds, Obstacle, SearchAnswer, SearchResult, SearchSpace,
+};
+use locksim_model::{
+    Anchor, Duration, Extent, Fault, FaultKind, Outcome, OutcomeClass, Setup, Start, TargetKind,
+    Time, Trial,
+};
+use locksim_params::Resolved;
 
 use super::facts::property_clause;
 use super::faults::{Tense, fault_clause, fault_names};
@@ -22,55 +27,68 @@ pub struct SearchSummary {
     pub words: String,
     /// The bounds of the search, if no run goes wrong; empty with any other answer.
     pub bounds: String,
-    /// The run that goes wrong.
-    pub bad: Option<Counterexample>,
+    /// The run that violates the property, if one was found and a URL can express it.
+    pub counterexample: Option<Counterexample>,
+}
+
+/// A run that a search has found.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Counterexample {
+    /// Its minimal URL parameters.
+    pub run: Resolved,
+    /// How it ends. Not every property that a search can look for loses data.
+    pub class: OutcomeClass,
 }
 
 impl SearchSummary {
     /// What came of a search in the runs of a link.
-    pub fn new(params: &Params, bounds: &Bounds, findings: &Findings) -> SearchSummary {
-        let scope = Scope::new(params, *bounds);
-        let base = scope.base();
-        let answer = findings.answer();
+    pub fn new(run: &Resolved, bounds: Bounds, result: &SearchResult) -> SearchSummary {
+        let space = run.search_space(bounds);
+        let base = space.base();
+        let answer = result.answer();
         let bad = property_clause(bounds.property);
-        let added: Vec<String> =
-            added(base, findings).map(|fault| fault_told(fault, base)).collect();
+        let added: Vec<String> = added(base, result).map(|fault| fault_told(fault, base)).collect();
         let words = match answer {
             SearchAnswer::Yes if !added.is_empty() => format!("{}. Then {bad}.", added.join("; ")),
-            SearchAnswer::Yes if scope.leaves_faults_out() => {
+            SearchAnswer::Yes if leaves_faults_out(run) => {
                 format!("without another fault, even without those of its scenario, {bad}.")
             }
             SearchAnswer::Yes => format!("as it is, without another fault, {bad}."),
-            SearchAnswer::No if findings.asked == 0 && scope.leaves_faults_out() => {
+            SearchAnswer::No if result.requested_faults == 0 && leaves_faults_out(run) => {
                 format!(
                     "we tried only the run without the faults of its scenario, and that is not one in which {bad}."
                 )
             }
-            SearchAnswer::No if findings.asked == 0 => {
+            SearchAnswer::No if result.requested_faults == 0 => {
                 format!("we tried only the run as it is, and that is not one in which {bad}.")
             }
             SearchAnswer::No => {
-                format!("we tried {}, and found none in which {bad}.", runs(findings.runs))
+                format!("we tried {}, and found none in which {bad}.", runs(result.runs))
             }
             SearchAnswer::Incomplete => {
                 format!("the search could not try every run. It may still happen that {bad}.")
             }
             SearchAnswer::NothingAdded => {
-                let why = scope.why_nothing().map(obstacle);
+                let why = space.obstacle().map(obstacle);
                 let why = why.unwrap_or("no fault that is chosen can come in this run");
                 format!("nothing was searched: {why}.")
             }
         };
         SearchSummary {
-            asked: asked(base),
+            asked: asked(run, base),
             answer,
             words,
             // If something was found, the bounds do not matter.
             bounds: match answer {
-                SearchAnswer::No | SearchAnswer::Incomplete => bounds_in_words(&scope),
+                SearchAnswer::No | SearchAnswer::Incomplete => bounds_in_words(run, bounds),
                 SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
-            bad: findings.bad_run(),
+            counterexample: result.counterexample.and_then(|setup| {
+                Some(Counterexample {
+                    run: run.reproduce(&setup)?,
+                    class: Outcome::of(setup).class(),
+                })
+            }),
         }
     }
 }
@@ -84,16 +102,16 @@ pub fn runs(number: u64) -> String {
 }
 
 /// The faults that the search has added to the run that goes wrong.
-fn added<'a>(base: &Params, findings: &'a Findings) -> impl Iterator<Item = &'a Fault> + use<'a> {
-    let faults = findings.counterexample.iter().flat_map(|params| params.faults.iter());
+fn added<'a>(base: &Setup, result: &'a SearchResult) -> impl Iterator<Item = &'a Fault> + use<'a> {
+    let faults = result.counterexample.iter().flat_map(|setup| setup.faults.iter());
     let own = base.faults.len();
     let all = faults.clone().count();
     faults.take(all.saturating_sub(own))
 }
 
 /// A fault of a list, and when it begins.
-fn fault_told(fault: &Fault, params: &Params) -> String {
-    let what = fault_clause(fault, &params.setup(), Tense::Present);
+fn fault_told(fault: &Fault, setup: &Setup) -> String {
+    let what = fault_clause(fault, setup, Tense::Present);
     match fault.start {
         // A late write begins when it is sent, whatever its start says.
         _ if fault.target.writer().is_some() => what,
@@ -115,9 +133,10 @@ fn fault_told(fault: &Fault, params: &Params) -> String {
 }
 
 /// The settings that an answer is about, in a few words.
-fn asked(params: &Params) -> String {
-    let Params { service, storage, clients, work, .. } = *params;
-    let faults = match params.faults.len() {
+fn asked(run: &Resolved, base: &Setup) -> String {
+    let (service, storage, clients) =
+        (base.service.kind(), base.check.policy(), base.clients.count());
+    let faults = match base.faults.len() {
         0 => String::new(),
         1 => ", with the fault that is set".into(),
         count => format!(", with the {count} faults that are set"),
@@ -126,25 +145,29 @@ fn asked(params: &Params) -> String {
         "{}, the storage checks {}, {}, work of {}, {clients} clients{faults}",
         service_name(service),
         policy_name(storage),
-        params
-            .setup()
-            .granted_lease()
+        base.granted_lease()
             .finite()
             .map_or("no expiry".into(), |it| format!("a lease of {}", exact(it))),
-        exact(work),
+        exact(run.params().work),
     )
 }
 
+/// Returns whether the run's scenario has faults that a search leaves out.
+fn leaves_faults_out(run: &Resolved) -> bool {
+    run.search_base().faults != run.setup().faults
+}
+
 /// How far a search goes, in a few sentences.
-pub fn bounds_in_words(scope: &Scope) -> String {
-    let run = match scope.leaves_faults_out() {
+pub fn bounds_in_words(run: &Resolved, bounds: Bounds) -> String {
+    let space = run.search_space(bounds);
+    let run = match leaves_faults_out(run) {
         true => "the run without the faults of its scenario",
         false => "the run",
     };
-    if let Some(why) = scope.why_nothing().map(obstacle) {
+    if let Some(why) = space.obstacle().map(obstacle) {
         return format!("No fault is added to {run}: {why}.");
     }
-    let Bounds { max_faults: most, kinds, .. } = scope.bounds();
+    let Bounds { max_faults: most, kinds, .. } = space.bounds();
     let number = match most {
         0 => "",
         1 => "one fault is",
@@ -158,27 +181,28 @@ pub fn bounds_in_words(scope: &Scope) -> String {
     } else {
         let names: Vec<String> = kinds.iter().map(|kind| fault_names(kind).noun.into()).collect();
         sentences.push(format!("At most {number} added to {run}: {}.", any_of(&names)));
-        sentences.extend(begin(kinds));
-        sentences.extend(kinds.iter().filter_map(|kind| extents(scope, kind)));
+        sentences.extend(begin(kinds, space.horizon()));
+        sentences.extend(kinds.iter().filter_map(|kind| extents(&space, kind)));
     }
     if most > 1 {
         sentences.push(
             "If two runs come to the same state, only one of them is followed and counted.".into(),
         );
     }
-    let params = scope.base();
-    if params.setup().is_random() {
+    let base = space.base();
+    if base.is_random() {
         sentences.push(format!(
             "What depends on chance is as with seed {}, and no other is tried.",
-            params.seed
+            base.seed
         ));
     }
     sentences.join(" ")
 }
 
 /// How long faults of a kind last, or how far they go.
-fn extents(scope: &Scope, kind: FaultKind) -> Option<String> {
-    let (what, rules, longest) = (fault_names(kind).extent?, kind.rules(), exact(scope.longest()));
+fn extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
+    let (what, rules, longest) =
+        (fault_names(kind).extent?, kind.rules(), exact(space.max_duration()));
     let either = |lengths: &[Duration]| {
         let lengths: Vec<String> = lengths.iter().copied().map(exact).collect();
         any_of(&lengths)
@@ -192,14 +216,14 @@ fn extents(scope: &Scope, kind: FaultKind) -> Option<String> {
         Trial::AnyLength => {
             format!("{what} at any later step, after {longest} at the latest{never}.")
         }
-        Trial::Downtimes => format!("{what} for {}.", either(&scope.downs())),
-        Trial::ClockSteps => format!("{what} by {}.", either(&scope.jumps())),
+        Trial::Downtimes => format!("{what} for {}.", either(&space.downtimes())),
+        Trial::ClockSteps => format!("{what} by {}.", either(&space.clock_jumps())),
         Trial::Only(_) => format!("{what} until the run ends."),
     })
 }
 
 /// When faults begin, in words. A late write begins when it is sent.
-fn begin(kinds: Kinds) -> Option<String> {
+fn begin(kinds: FaultKinds, horizon: Duration) -> Option<String> {
     let delay = kinds.contains(FaultKind::Delay);
     let each =
         if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
@@ -207,8 +231,8 @@ fn begin(kinds: Kinds) -> Option<String> {
         true => ". It can also strike a client just before its first write",
         false => "",
     };
-    let latest = instant(ranges::LATEST);
-    (kinds != Kinds::NONE.with(FaultKind::Delay, true))
+    let latest = instant(Time::ZERO + horizon);
+    (kinds != FaultKinds::NONE.with(FaultKind::Delay, true))
         .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
 }
 
@@ -238,8 +262,8 @@ pub fn answer_word(answer: SearchAnswer) -> &'static str {
 }
 
 /// How far a search goes, in one line. [`bounds_in_words`] has all of it.
-pub fn bounds_in_short(scope: &Scope) -> String {
-    let Bounds { max_faults, kinds, property } = scope.bounds();
+pub fn bounds_in_short(space: &SearchSpace) -> String {
+    let Bounds { max_faults, kinds, property } = space.bounds();
     let count = |count: usize, noun: &str| {
         format!("{} {noun}{}", number(count), if count == 1 { "" } else { "s" })
     };
@@ -253,16 +277,16 @@ pub fn bounds_in_short(scope: &Scope) -> String {
 
 #[cfg(test)]
 mod tests {
-    use locksim_analysis::search::Search;
+    use locksim_model::search::Search;
     use locksim_model::{Outcome, OutcomeClass, ServiceKind};
-    use locksim_params::{Query, faults};
+    use locksim_params::{Details, Query, faults};
 
     use super::*;
 
     fn told(link: &str, bounds: &str) -> SearchSummary {
-        let params = Query::parse(link).0.params.settled();
+        let run = *Query::parse(link).0.run();
         let bounds = Bounds::read(bounds).expect("these are bounds");
-        SearchSummary::new(&params, &bounds, &Search::new(&params, bounds).finish())
+        SearchSummary::new(&run, bounds, &Search::within(run.search_space(bounds)).finish())
     }
 
     #[test]
@@ -270,8 +294,8 @@ mod tests {
         let told = told("renew=off", "overwritten:1:delay");
         assert!(told.words.starts_with("A’s write is 5"), "{}", told.words);
         assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
-        let bad = told.bad.expect("it goes wrong");
-        assert!(bad.query.contains("faults=delay:A-storage:write:"), "{}", bad.query);
+        let bad = told.counterexample.expect("it goes wrong");
+        assert!(bad.run.print().contains("faults=delay:A-storage:write:"), "{}", bad.run.print());
         assert_eq!(bad.class, OutcomeClass::Corrupted);
     }
 
@@ -279,7 +303,7 @@ mod tests {
     fn what_was_looked_for_may_be_no_worse_than_a_risk() {
         let link = "scenario=normal&storage=fencing";
         let bad = told(link, "overlap:1").bad.expect("a pause is longer than a lease");
-        let params = Query::parse(&bad.query).0.params.settled();
+        let params = Query::parse(&bad.run.print()).0.params.settled();
         assert_eq!(Outcome::of(params.setup()).class(), bad.class);
         assert_eq!(bad.class, OutcomeClass::AtRisk);
     }
@@ -287,7 +311,7 @@ mod tests {
     #[test]
     fn a_search_that_finds_nothing_says_in_how_many_runs_and_within_which_bounds() {
         let told = told("storage=fencing", "overwritten:1:crash");
-        assert_eq!((told.answer, told.bad), (SearchAnswer::No, None));
+        assert_eq!((told.answer, told.counterexample), (SearchAnswer::No, None));
         assert!(told.words.starts_with("we tried "), "{}", told.words);
         assert!(told.bounds.contains("crash"), "{}", told.bounds);
         assert!(
@@ -326,7 +350,7 @@ mod tests {
             let told = told(link, bounds);
             assert_eq!(told.answer, SearchAnswer::NothingAdded, "{link}");
             assert_eq!(told.words, format!("nothing was searched: {why}."));
-            assert_eq!((told.bounds, told.bad), (String::new(), None));
+            assert_eq!((told.bounds, told.counterexample), (String::new(), None));
         }
     }
 

@@ -3,10 +3,10 @@
 
 use locksim_analysis::Run;
 use locksim_model::{
-    ClientId, Extent, Fault, OutageForm, Setup, Start, Target, Time, WorkloadKind,
+    ClientId, Duration, Extent, Fault, OutageForm, Setup, Start, Target, Time, WorkloadKind,
 };
 use locksim_params::schema::{DOWN, LAG, MARK, PAUSE};
-use locksim_params::{JobOfA, Params, Renewal, Scenario, changed_options};
+use locksim_params::{JobOfA, Params, PauseMeaning, Renewal, Resolved, Scenario, changed_options};
 
 use super::faults::{Tense, fault_clause};
 use super::names::{keep_units, list, receiver_name, service_name};
@@ -14,13 +14,13 @@ use super::phrases::{check, number, seconds};
 use super::settings::statement;
 
 /// What the clients do, and what kind of lock they take, for a reader who knows neither.
-pub fn premise(params: &Params) -> String {
-    let work = match params.workload {
+pub fn premise(setup: &Setup) -> String {
+    let work = match setup.workload.kind() {
         WorkloadKind::Update => "Each client reads a file, adds a line, and saves it.",
         WorkloadKind::Cron => "Each client has a timer, and one should send an e-mail.",
         WorkloadKind::Leader => "One client leads and keeps writing, and others stand by.",
     };
-    let lock = match (params.profile().has_lease(), params.profile().expires()) {
+    let lock = match (setup.profile().has_lease(), setup.profile().expires()) {
         (false, _) => "a lock that lasts as long as its connection",
         (true, false) => "a lock, and this one never ends by itself",
         (true, true) => "a lease: a lock that ends by itself",
@@ -29,7 +29,8 @@ pub fn premise(params: &Params) -> String {
 }
 
 /// What happens, as a part of the sentence.
-pub fn happens(scenario: Scenario, params: &Params) -> String {
+pub fn happens(scenario: Scenario, run: &Resolved) -> String {
+    let params = run.params();
     match scenario {
         Scenario::Normal => "nothing fails",
         Scenario::Pause => "A freezes",
@@ -54,18 +55,22 @@ pub fn happens(scenario: Scenario, params: &Params) -> String {
         Scenario::Stop => "A is shut down",
         Scenario::Revoke => "A’s lock is taken away",
         Scenario::Late => "B’s timer is late",
-        Scenario::Custom if (Params { scenario, ..*params }).is_pause_work() => "A works",
-        Scenario::Custom => return own_faults(params),
+        Scenario::Custom if starts_with_work(params) => "A works",
+        Scenario::Custom => return own_faults(run.setup()),
     }
     .into()
 }
 
+/// Returns whether the sentence for the scenario `custom` begins with the duration of A's work.
+fn starts_with_work(params: &Params) -> bool {
+    Params { scenario: Scenario::Custom, ..*params }.pause_meaning() == Some(PauseMeaning::Work)
+}
+
 /// The faults of a custom run, as one clause.
-fn own_faults(params: &Params) -> String {
-    let setup = params.setup();
+fn own_faults(setup: &Setup) -> String {
     let others = setup.faults.iter().filter(|it| !is_out_of_reach(it));
     let clauses =
-        reach(&setup).into_iter().chain(others.map(|it| fault_clause(it, &setup, Tense::Present)));
+        reach(setup).into_iter().chain(others.map(|it| fault_clause(it, setup, Tense::Present)));
     let clauses: Vec<String> = clauses.collect();
     if clauses.is_empty() { "nothing fails".into() } else { keep_units(&list(&clauses)) }
 }
@@ -92,40 +97,42 @@ fn reach(setup: &Setup) -> Option<String> {
 
 /// Whether the words for a scenario are a list of faults, which can be too long for a control.
 fn is_list(scenario: Scenario, params: &Params) -> bool {
-    scenario == Scenario::Custom && !params.faults.is_empty() && !params.is_pause_work()
+    scenario == Scenario::Custom && !params.faults.is_empty() && !starts_with_work(params)
 }
 
 /// A scenario in the list of the sentence. [`after_scenario`] has the rest of its words.
-pub fn scenario_choice(scenario: Scenario, params: &Params) -> String {
-    if is_list(scenario, params) {
+pub fn scenario_choice(scenario: Scenario, run: &Resolved) -> String {
+    if is_list(scenario, run.params()) {
         "this happens".into()
     } else if scenario == Scenario::CheckPause {
         // A list cannot wrap, and the whole words are too wide for a phone.
         "A checks, then freezes".into()
     } else {
-        happens(scenario, params)
+        happens(scenario, run)
     }
 }
 
 /// The faults of a custom run, in words that follow the list of scenarios and its length.
-pub fn after_scenario(params: &Params) -> String {
-    match is_list(params.scenario, params) {
-        true => [": ", &own_faults(params)].concat(),
-        false => besides_work(params),
+pub fn after_scenario(run: &Resolved) -> String {
+    match is_list(run.params().scenario, run.params()) {
+        true => [": ", &own_faults(run.setup())].concat(),
+        false => besides_work(run),
     }
 }
 
 /// The faults of a custom run whose sentence begins with A's work. It follows the length.
-pub fn besides_work(params: &Params) -> String {
-    if params.scenario != Scenario::Custom || !params.is_pause_work() || params.faults.is_empty() {
+pub fn besides_work(run: &Resolved) -> String {
+    let params = run.params();
+    if params.scenario != Scenario::Custom || !starts_with_work(params) || params.faults.is_empty()
+    {
         return String::new();
     }
-    let faults = own_faults(params);
+    let faults = own_faults(run.setup());
     [" and ", faults.strip_prefix("A ").unwrap_or(&faults)].concat()
 }
 
 /// The same after "A has a lease of 5 s", in few words.
-pub fn then(scenario: Scenario, params: &Params) -> String {
+pub fn then(scenario: Scenario, run: &Resolved) -> String {
     let then = match scenario {
         Scenario::Normal => ", and does its work",
         Scenario::Pause => ", and freezes",
@@ -141,14 +148,14 @@ pub fn then(scenario: Scenario, params: &Params) -> String {
         Scenario::Stop => ", and is shut down",
         Scenario::Revoke => ", but its lock is taken away",
         Scenario::Late => ", and B’s timer is late",
-        Scenario::Custom => return [", but ", &happens(scenario, params)].concat(),
+        Scenario::Custom => return [", but ", &happens(scenario, run)].concat(),
     };
     then.into()
 }
 
 /// The word between what happens and its length, with spaces.
 pub fn before_length(params: &Params) -> &'static str {
-    if params.scenario == Scenario::Late { " by " } else { " for " }
+    if params.pause_meaning() == Some(PauseMeaning::Skew) { " by " } else { " for " }
 }
 
 /// What the clients do, unless it is one update. For a scheduled job, its period follows.
@@ -162,15 +169,16 @@ pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
 
 /// Whether what happens is a length of A’s that readers compare with the lease. Only then one
 /// sentence has both: "A freezes for 8 s on a lease of 5 s".
-pub fn is_on_lease(params: &Params) -> bool {
-    let is_of_others = matches!(params.scenario, Scenario::Outage | Scenario::Late);
-    params.profile().expires() && (PAUSE.matters)(params) && !is_of_others
+pub fn is_on_lease(run: &Resolved) -> bool {
+    use PauseMeaning::{Delay, Partition, Pause, Work};
+    run.setup().profile().expires()
+        && matches!(run.params().pause_meaning(), Some(Pause | Work | Delay | Partition))
 }
 
 /// The lease that the service grants, in brackets after a space, if it is not the one asked for.
-pub fn granted(params: &Params) -> String {
-    let (profile, service) = (params.profile(), service_name(params.service));
-    match !profile.has_lease() || profile.granted_lease == params.lease {
+pub fn granted(setup: &Setup) -> String {
+    let (profile, service) = (setup.profile(), service_name(setup.service.kind()));
+    match setup.service.requested_lease().is_none_or(|lease| lease == profile.granted_lease) {
         true => String::new(),
         false => format!(" ({service} makes it {})", seconds(profile.granted_lease)),
     }
@@ -178,20 +186,17 @@ pub fn granted(params: &Params) -> String {
 
 /// All else that is not as usual: the options, and what the scenario brings. Each sentence begins
 /// with a space.
-pub fn circumstances(params: &Params) -> String {
-    let query = params.settled().into();
+pub fn circumstances(run: &Resolved) -> String {
     // The words for the scenario have the form of its outage.
-    let options = changed_options(params).filter(|key| **key != DOWN);
-    implied(&params.settled())
-        + &options
-            .map(|key| format!(" {}.", keep_units(&statement(key, &query))))
-            .collect::<String>()
+    let options = changed_options(run).filter(|key| **key != DOWN);
+    implied(run)
+        + &options.map(|key| format!(" {}.", keep_units(&statement(key, run)))).collect::<String>()
 }
 
 /// What a scenario changes besides its fault, and what no control shows of A’s job.
-fn implied(params: &Params) -> String {
-    let (custom, setup) = (params.as_custom(), params.setup());
-    let must_renew = params.renewal() == Renewal::Off && params.has_renewals();
+fn implied(run: &Resolved) -> String {
+    let (params, custom, setup) = (run.params(), *run.to_custom().params(), run.setup());
+    let must_renew = params.renewal() == Renewal::Off && setup.has_renewals();
     let job = match (custom.job, params.scenario == Scenario::Custom, must_renew) {
         (JobOfA::Renews, false, true) => " A works for as long, and tries to renew.",
         (JobOfA::Renews, false, false) => " A works for as long.",
@@ -203,27 +208,27 @@ fn implied(params: &Params) -> String {
     let lag = (custom.lag != params.lag && (LAG.matters)(params))
         .then(|| format!(" The replica is {} behind.", seconds(custom.lag)));
     let reach =
-        reach(&setup).filter(|_| params.scenario != Scenario::Custom).map(|it| format!(" {it}."));
+        reach(setup).filter(|_| params.scenario != Scenario::Custom).map(|it| format!(" {it}."));
     [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
 }
 
 /// A run in a few sentences, as they stand above its picture.
 pub fn sentence(run: &Run) -> String {
-    let params = &run.params;
     if run.is_veiled {
-        return veiled_sentence(params);
+        return veiled_sentence(run.setup());
     }
-    let (service, what) = (service_name(params.service), happens(params.scenario, params));
+    let (run, params, setup) = (&run.resolved, run.params(), run.setup());
+    let (service, what) = (service_name(params.service), happens(params.scenario, run));
     let length = match (PAUSE.matters)(params) {
         true => {
-            format!("{}{}{}", before_length(params), seconds(params.pause), besides_work(params))
+            format!("{}{}{}", before_length(params), seconds(params.pause), besides_work(run))
         }
         false => String::new(),
     };
-    let lease = match (params.profile().has_lease(), params.lease.finite().map(seconds)) {
+    let lease = match (setup.profile().has_lease(), params.lease.finite().map(seconds)) {
         (false, _) => String::new(),
         (true, None) => ". The lock never expires".into(),
-        (true, Some(lease)) if is_on_lease(params) => format!(" on a lease of {lease}"),
+        (true, Some(lease)) if is_on_lease(run) => format!(" on a lease of {lease}"),
         (true, Some(lease)) => format!(". The lease is {lease}"),
     };
     let every = if params.workload.is_scheduled() { seconds(params.every) } else { String::new() };
@@ -233,22 +238,22 @@ pub fn sentence(run: &Run) -> String {
         .then_some(" Clients send their token with reads too.");
     format!(
         "With {service}, {workload}{what}{length}{lease}{}. The {} {}.{}{}",
-        granted(params),
+        granted(setup),
         receiver_name(params.workload),
         check(params.storage),
         reads.unwrap_or_default(),
-        circumstances(params)
+        circumstances(run)
     )
 }
 
 /// What A knows before it begins.
-fn veiled_sentence(params: &Params) -> String {
-    let lease = params.lease.finite().filter(|_| params.profile().has_lease());
+fn veiled_sentence(setup: &Setup) -> String {
+    let lease = setup.service.requested_lease().and_then(Duration::finite);
     format!(
         "With {}, A asks for {}. The {} {}. You see only what A knows.",
-        service_name(params.service),
+        service_name(setup.service.kind()),
         lease.map_or("the lock".into(), |it| format!("a lease of {}", seconds(it))),
-        receiver_name(params.workload),
-        check(params.storage)
+        receiver_name(setup.workload.kind()),
+        check(setup.check.policy())
     )
 }

@@ -6,17 +6,17 @@ use locksim_model::{
 };
 use locksim_params::schema::name;
 use locksim_params::{
-    ClockSetting, JobOfA, Key, Keyword, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
+    ClockSetting, JobOfA, Key, Keyword, Pool, Renewal, Resolved, Restart, Scenario, SequencerCheck,
     Shutdown, TokenSource, Value, faults,
 };
 
 use super::names::{exact, instant, policy_name, scenario_name, service_name, workload_name};
 
-/// What a key of a query is set to.
-pub fn value(key: &Key, query: &Query) -> String {
-    let printed = key.kind.print((key.get)(query));
-    match (key.name, (key.get)(query)) {
-        (name::LEASE, Value::Length(_)) => lease(query),
+/// What a key of a run is set to.
+pub fn value(key: &Key, run: &Resolved) -> String {
+    let printed = key.kind.print(run.params().get(key));
+    match (key.name, run.params().get(key)) {
+        (name::LEASE, Value::Length(_)) => lease(run),
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
         (_, Value::Length(length)) => exact(length),
@@ -26,7 +26,7 @@ pub fn value(key: &Key, query: &Query) -> String {
         }
         (_, Value::Starts(starts)) => {
             let asks = |client| format!("{client} at {}", instant(starts.of(client)));
-            query.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
+            run.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
         }
         (key, Value::Word(word)) => choice(key, word).into(),
         (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Ask(_)) => printed,
@@ -34,8 +34,8 @@ pub fn value(key: &Key, query: &Query) -> String {
 }
 
 /// What a setting that is not at its default means for a run, as a sentence without its full stop.
-pub fn statement(key: &Key, query: &Query) -> String {
-    let (params, value) = (&query.params, value(key, query));
+pub fn statement(key: &Key, run: &Resolved) -> String {
+    let (params, value) = (run.params(), value(key, run));
     let fixed = match key.name {
         name::RENEW => match params.renew {
             Renewal::Auto => "Holders renew as their library does",
@@ -93,7 +93,7 @@ pub fn statement(key: &Key, query: &Query) -> String {
         name::TICK => return format!("ZooKeeper’s tick is {value}"),
         name::LOCK_DELAY => return format!("The lock-delay is {value}"),
         // The other labels are sentences, or lack only their value.
-        _ if matches!((key.get)(query), Value::Switch(_)) => key.label.unwrap_or(key.name),
+        _ if matches!(run.params().get(key), Value::Switch(_)) => key.label.unwrap_or(key.name),
         _ => return format!("{} {value}", key.label.unwrap_or(key.name)),
     };
     fixed.into()
@@ -170,12 +170,12 @@ fn named(key: &str, word: &str) -> Option<&'static str> {
 }
 
 /// The lease that is asked for, and the one that is granted if that is another one.
-fn lease(query: &Query) -> String {
-    let (asked, granted) = (exact(query.params.lease), exact(query.setup().granted_lease()));
+fn lease(run: &Resolved) -> String {
+    let (asked, granted) = (exact(run.params().lease), exact(run.setup().granted_lease()));
     match granted == asked {
         true => asked,
         false => {
-            format!("{asked}, of which {} makes {granted}", service_name(query.params.service))
+            format!("{asked}, of which {} makes {granted}", service_name(run.params().service))
         }
     }
 }

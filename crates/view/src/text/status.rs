@@ -29,13 +29,13 @@ pub fn status(run: &Run, at: Time) -> String {
 #[cfg(test)]
 mod tests {
     use locksim_model::Duration;
-    use locksim_params::Params;
+    use locksim_params::Resolved;
 
     use super::*;
 
     #[test]
     fn somebody_who_has_lost_the_lock_still_thinks_that_it_has_it() {
-        let run = Run::of(Params::default());
+        let run = Run::of(&Resolved::default());
         let said = |seconds| status(&run, Time::ZERO + Duration::from_secs(seconds));
         assert_eq!(said(0), "Nobody has the lock. The storage is empty.");
         assert_eq!(said(6), "B has the lock, but A thinks that it has it. The storage is empty.");

@@ -1,6 +1,9 @@
 //! The options for embedding a run.
 
-use locksim_params::{Controls, PARTS, Query, Quiz, Subject, ThemeChoice, View, control_names};
+use locksim_params::{
+    Controls, PARTS, Query, Quiz, Resolved, ResolvedQuery, Subject, ThemeChoice, View,
+    control_names,
+};
 
 use super::host::Host;
 use crate::text::{happens, service_name};
@@ -75,20 +78,20 @@ impl Choices {
     }
 
     /// The query of the figure that shows a run in this way.
-    pub fn query(&self, run: &Query) -> Query {
+    pub fn query(&self, run: &Query) -> ResolvedQuery {
         let quiz = self.question.map(|subject| Quiz { subject, at: None });
         let (theme, controls) = (self.theme, self.freedom.controls());
         let view = View { embed: false, theme, controls, quiz, ask: None, ..run.view };
-        Query { view, ..*run }
+        Query { view, ..*run }.resolve()
     }
 
     /// What the figure of a run is called.
-    pub fn name(&self, run: &Query) -> String {
+    pub fn name(&self, run: &Resolved) -> String {
         let given = self.title.split_whitespace().collect::<Vec<&str>>().join(" ");
-        let params = run.settled().params;
+        let params = run.params();
         match given.is_empty() {
             true => {
-                format!("{}: {}", service_name(params.service), happens(params.scenario, &params))
+                format!("{}: {}", service_name(params.service), happens(params.scenario, run))
             }
             false => given,
         }
@@ -99,7 +102,7 @@ impl Choices {
 mod tests {
     use super::*;
 
-    fn run(link: &str) -> Query {
+    fn run(link: &str) -> ResolvedQuery {
         Query::parse(link).0
     }
 

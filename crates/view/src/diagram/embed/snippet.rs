@@ -1,6 +1,6 @@
 //! Writes the snippet for each kind of page.
 
-use locksim_params::{Query, schema};
+use locksim_params::{Query, ResolvedQuery, schema};
 
 use super::choices::Choices;
 use super::escape;
@@ -71,7 +71,8 @@ pub fn single_file(blank: &str, site: &str, run: &Query, choices: &Choices) -> O
 /// Replaces the placeholders of a template. It reads the template once, so that no title is taken
 /// for a placeholder.
 fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
-    let (query, title) = (choices.query(run), choices.name(run));
+    let query = choices.query(run);
+    let title = choices.name(query.run());
     let printed = query.print();
     // No character of a printed query needs escaping.
     let attributes = |quoted_title: String| -> String {
@@ -81,7 +82,7 @@ fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
     };
     let part = |part: &str| match part {
         "address" => escape::attribute(&address(site, &query)),
-        "animation" => export::file_name(run, "gif"),
+        "animation" => export::file_name(query.run(), "gif"),
         "attributes" => attributes(format!("\"{}\"", escape::text(&title))),
         "height" => height(&query).to_string(),
         "parameters" => attributes(escape::shortcode(&title)),
@@ -110,7 +111,7 @@ fn script(site: &str, choices: &Choices) -> String {
 
 /// The height that a figure needs at any width, in pixels. It is at least `LEAST`, which is enough
 /// for the default run.
-pub fn height(query: &Query) -> u32 {
+pub fn height(query: &ResolvedQuery) -> u32 {
     /// The widths of a wide and of a narrow figure, each with the height of all that is above and
     /// below its picture, in pixels, and with the letters that fit a line of small print.
     const AROUND: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
@@ -118,7 +119,7 @@ pub fn height(query: &Query) -> u32 {
     let (scene, controls) = (Scene::of(query, Place::Embedded), query.view.controls);
     // Faults and options make the sentence longer.
     let letters =
-        [circumstances(&query.params), after_scenario(&query.params)].concat().chars().count();
+        [circumstances(query.run()), after_scenario(query.run())].concat().chars().count();
     let heights = AROUND.map(|(width, around, line)| {
         (scene.still(width).height + around) as u32 + 24 * letters.div_ceil(line) as u32
     });

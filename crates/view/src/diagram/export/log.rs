@@ -1,16 +1,17 @@
 //! Saves the steps of a run as text.
 
 use locksim_analysis::{Run, explain};
-use locksim_params::Query;
+use locksim_params::ResolvedQuery;
 
 use super::settings::settings;
 use crate::text::{Verdict, log_text, verdict};
 
 /// The steps of a run as plain text, below its settings, its outcome and the address at which the
 /// page shows it.
-pub fn log(query: &Query, href: &str) -> String {
-    let run = Run::of(query.params);
-    let settings: String = settings(query).iter().map(|setting| format!("{setting}\n")).collect();
+pub fn log(query: &ResolvedQuery, href: &str) -> String {
+    let run = Run::of(query.run());
+    let settings: String =
+        settings(query.run()).iter().map(|setting| format!("{setting}\n")).collect();
     let Verdict { title, reason, .. } = verdict(&run, &explain(&run));
     format!("{href}\n\n{settings}\n{title} {reason}\n\n{}", log_text(&run))
 }

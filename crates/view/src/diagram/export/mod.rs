@@ -14,7 +14,7 @@ mod settings;
 pub use animation::Gif;
 pub use json::json;
 use locksim_model::Policy;
-use locksim_params::{Keyword, Params, Query};
+use locksim_params::{Keyword, Params, Query, Resolved};
 pub use log::log;
 pub use open::{LONGEST, check_length, open};
 #[cfg(not(target_arch = "wasm32"))]
@@ -30,28 +30,28 @@ pub fn address(page: &str, query: &Query) -> String {
 }
 
 /// A name for a file that says which run is in it, such as `lock-etcd-pause.svg`.
-pub fn file_name(query: &Query, ending: &str) -> String {
-    let settled = query.settled().params;
-    let (service, scenario) = (settled.service.word(), settled.scenario.word());
-    let storage = match settled.storage {
+pub fn file_name(run: &Resolved, ending: &str) -> String {
+    let params = *run.params();
+    let (service, scenario) = (params.service.word(), params.scenario.word());
+    let storage = match params.storage {
         Policy::Any => String::new(),
         Policy::Fencing
         | Policy::Conditional
         | Policy::Value
         | Policy::Idempotent
-        | Policy::Transaction => ["-", settled.storage.word()].concat(),
+        | Policy::Transaction => ["-", params.storage.word()].concat(),
     };
     // Two runs in one folder must not share a name, or a README would show the wrong one.
     let usual = Params {
-        service: settled.service,
-        scenario: settled.scenario,
-        storage: settled.storage,
+        service: params.service,
+        scenario: params.scenario,
+        storage: params.storage,
         ..Params::default()
     };
-    let hash = Query::from(settled)
+    let hash = run
         .print()
         .bytes()
         .fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
-    let rest = if settled == usual { String::new() } else { format!("-{hash:08x}") };
+    let rest = if params == usual { String::new() } else { format!("-{hash:08x}") };
     format!("lock-{service}-{scenario}{storage}{rest}.{ending}")
 }

@@ -1,6 +1,6 @@
 //! Opens a saved run.
 
-use locksim_params::Query;
+use locksim_params::{Query, ResolvedQuery};
 use serde_json::Value;
 
 /// The longest file that is read, in bytes.
@@ -14,7 +14,7 @@ const EXPECTED: &str = "A file that was taken along as JSON is expected.";
 /// # Errors
 ///
 /// Says in a sentence or two what is wrong with the text, and what is expected.
-pub fn open(text: &str) -> Result<Query, String> {
+pub fn open(text: &str) -> Result<ResolvedQuery, String> {
     check_length(text.len())?;
     let json: Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
         .map_err(|error| broken(text, &error))?;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use locksim_params::{KEYS, Key, Query, schema};
+use locksim_params::{KEYS, Key, Resolved, schema};
 
 use crate::text::settings::value;
 
@@ -33,27 +33,28 @@ static ALWAYS: [&Key; 6] = [
 
 /// The settings that make a run what it is: the usual ones, and whatever else differs from its
 /// default and makes a difference.
-pub fn settings(query: &Query) -> Vec<Setting> {
-    let settled = query.settled();
-    let params = &settled.params;
+pub fn settings(run: &Resolved) -> Vec<Setting> {
+    let params = run.params();
     let told = |key: &&&Key| {
         let usual = ALWAYS.contains(key);
-        (key.matters)(params) && (usual || (key.get)(&settled) != key.default())
+        (key.matters)(params) && (usual || params.get(key) != key.default())
     };
     KEYS.iter()
         .filter(told)
-        .filter_map(|key| Some(Setting { name: key.label?, value: value(key, &settled) }))
+        .filter_map(|key| Some(Setting { name: key.label?, value: value(key, run) }))
         .collect()
 }
 
 #[cfg(test)]
 mod tests {
+    use locksim_params::Query;
+
     use super::*;
 
     fn said(link: &str) -> String {
         let (query, notices) = Query::parse(link);
         assert!(notices.is_empty(), "{notices:?}");
-        settings(&query).iter().map(Setting::to_string).collect::<Vec<String>>().join("; ")
+        settings(query.run()).iter().map(Setting::to_string).collect::<Vec<String>>().join("; ")
     }
 
     #[test]

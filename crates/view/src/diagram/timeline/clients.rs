@@ -53,7 +53,7 @@ impl Drawing<'_> {
         self.dots(from + 2.0, self.seen_x(end) - 2.0, lane.middle(), edge);
         let is_stuck = end == NEVER && self.run.trace.outcome.waiting.contains(&client.id);
         let label = if is_stuck {
-            let words = labels::stuck(client.cut_off().is_some(), self.run.params.service);
+            let words = labels::stuck(client.cut_off().is_some(), self.run.setup().service.kind());
             let bubble =
                 width(labels::speech(Thought::StillWaiting)[0], self.font - 1, true) + 24.0;
             self.in_bar(words, from, to - bubble, lane.middle(), Ink::Ink)
@@ -117,7 +117,7 @@ impl Drawing<'_> {
     }
 
     fn say_what_it_does(&mut self, lane: Lane, client: &ClientAttempt) {
-        let (Some(got), service) = (client.got, self.run.params.service) else { return };
+        let (Some(got), service) = (client.got, self.run.setup().service.kind()) else { return };
         let woke =
             client.freezes.iter().filter(|freeze| freeze.from >= got).map(|freeze| freeze.to);
         let free = woke.max().unwrap_or(got).max(got);

@@ -35,7 +35,7 @@ impl Drawing<'_> {
     /// The words stand right of the flag, or nowhere: left of it the data is safe.
     fn name_flag(&mut self, x: f64, is_open: bool) {
         let at = (x + 14.0, self.lanes.axis - 9.0);
-        let mut forms = labels::flag(&self.run.params, is_open).iter().chain(&[labels::LOST]);
+        let mut forms = labels::flag(&self.run.resolved, is_open).iter().chain(&[labels::LOST]);
         if let Some(words) = forms.find(|words| at.0 + width(words, SIZE, false) < self.right) {
             self.text(Layer::Text, at, words, SIZE, false, Ink::Bad);
         }

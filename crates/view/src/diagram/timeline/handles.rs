@@ -3,7 +3,7 @@
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
 use locksim_model::{ClientId, Duration, Ended, Time};
-use locksim_params::Scenario;
+use locksim_params::{PauseMeaning, Scenario};
 
 use super::{Drawing, Layer};
 use crate::diagram::collision::Weight;
@@ -60,7 +60,7 @@ pub fn handles(run: &Run) -> Vec<Handle> {
         return Vec::new();
     }
     let a = run.client(ClientId::A);
-    let params = &run.params;
+    let params = run.params();
     let lease = run.turns.first().filter(|turn| {
         turn.client == ClientId::A
             && turn.why == Some(Ended::Expired)
@@ -73,26 +73,20 @@ pub fn handles(run: &Run) -> Vec<Handle> {
         from.zip(at).map(|(from, at)| Handle { kind: HandleKind::Pause, from, at })
     };
     let freeze = a.freezes.first();
-    let pause = match params.scenario {
-        Scenario::Pause | Scenario::CheckPause => {
+    // The faults of a custom run have the handles of the fault editor.
+    let pause = match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
+        Some(PauseMeaning::Pause) => {
             fault(freeze.map(|freeze| freeze.from), freeze.map(|freeze| freeze.to))
         }
-        Scenario::Partition => {
+        Some(PauseMeaning::Partition) => {
             let cut = a.cut_off().filter(|cut| cut.span.to != NEVER);
             fault(cut.map(|cut| cut.span.from), cut.map(|cut| cut.span.to))
         }
-        Scenario::Overrun => fault(a.sent.map(|sent| sent - params.pause), a.sent),
-        Scenario::Delay => fault(a.sent, a.answered),
-        Scenario::Normal
-        | Scenario::Crash
-        | Scenario::ClockJump
-        | Scenario::Failover
-        | Scenario::Outage
-        | Scenario::Hang
-        | Scenario::Stop
-        | Scenario::Revoke
-        | Scenario::Late
-        | Scenario::Custom => None,
+        Some(PauseMeaning::Work) => {
+            fault(a.sent.map(|sent| sent - run.setup().clients[ClientId::A].work), a.sent)
+        }
+        Some(PauseMeaning::Delay) => fault(a.sent, a.answered),
+        Some(PauseMeaning::Outage | PauseMeaning::Skew) | None => None,
     };
     lease.into_iter().chain(pause).collect()
 }

@@ -83,7 +83,8 @@ impl Drawing<'_> {
         for (row, until) in self.thinned(rows, 8.0, |(row, until)| (row[0].due, *until)) {
             let (from, known) = (self.x(row[0].due), until.min(run.end));
             // That nobody does a job shows only when its period is over.
-            if self.sees(known.min(row[0].due + run.params.every)) {
+            if self.sees(known.min(row[0].due + run.setup().workload.period().unwrap_or_default()))
+            {
                 let look = Look::fill(Ink::BadSoft).dashed(Ink::Bad, 1.5, (5.0, 4.0));
                 self.rect(
                     Layer::Bar,

@@ -85,7 +85,7 @@ impl Drawing<'_> {
         }
         let (over, to) = (self.x(turn.lease_over), self.x(turn.span.to));
         if to - over > 64.0 && self.view.form == Form::Wide {
-            let words = labels::unnoticed(self.run.params.service);
+            let words = labels::unnoticed(self.run.setup().service.kind());
             let note = self.note(
                 words,
                 Near::Beside(to - 4.0, over),

@@ -9,7 +9,11 @@ use crate::text::{capital, check, check_word, labels, receiver_name, service_nam
 impl Drawing<'_> {
     pub fn draw_names(&mut self) {
         if !self.run.is_about_servers() {
-            self.name(self.lanes.lock, "Lock service", &[service_name(self.run.params.service)]);
+            self.name(
+                self.lanes.lock,
+                "Lock service",
+                &[service_name(self.run.setup().service.kind())],
+            );
         }
         for client in &self.run.clients {
             self.name(self.lanes.client(client.id), &format!("Client {}", client.id), &[]);
@@ -25,7 +29,7 @@ impl Drawing<'_> {
                 self.name(lane, name, &[meaning]);
             }
             None => {
-                let name = capital(receiver_name(self.run.params.workload));
+                let name = capital(receiver_name(self.run.workload()));
                 self.name(lane, &name, &[check(policy), check_word(policy)]);
             }
         }

@@ -116,7 +116,8 @@ impl Drawing<'_> {
                 }
             }
             if height >= f64::from(self.font) {
-                let version = (run.params.storage == Policy::Conditional).then_some(saved.version);
+                let version =
+                    (run.setup().check.policy() == Policy::Conditional).then_some(saved.version);
                 let words =
                     labels::line(part, saved.parts.len() == 1 && !saved.lost.is_empty(), version);
                 let to = to - if hit.is_some() { 10.0 } else { 0.0 };

@@ -4,7 +4,7 @@ use locksim_analysis::run::{Read, Refused, ScheduledJob};
 use locksim_model::{
     ClientId, Duration, Period, Policy, Refusal, Setup, Version, WorkloadKind, Write,
 };
-use locksim_params::{Params, Scenario};
+use locksim_params::{PauseMeaning, Resolved};
 
 use super::{Forms, forms};
 use crate::Resource;
@@ -39,7 +39,7 @@ pub fn duplicate(count: usize) -> Forms {
 pub fn invoice(write: &Write, workload: WorkloadKind) -> String {
     let number = write.period.map_or_else(|| write.base.next().to_string(), |it| it.to_string());
     // The numbers of a leader, and those of a job after many periods, would not fit.
-    if workload.keeps_lock() || number.len() > 2 { "$".into() } else { format!("#{number}") }
+    if workload.is_leader() || number.len() > 2 { "$".into() } else { format!("#{number}") }
 }
 
 /// The name of the lane for what a lock guards, and what is checked there.
@@ -174,8 +174,8 @@ pub fn refusal(setup: &Setup, refusal: &Refused) -> Forms {
 }
 
 /// The flag at the first length of a fault that loses data. `is_open`: all longer ones do too.
-pub fn flag(params: &Params, is_open: bool) -> &'static [&'static str] {
-    if params.storage == Policy::Fencing && !is_open {
+pub fn flag(run: &Resolved, is_open: bool) -> &'static [&'static str] {
+    if run.setup().check.policy() == Policy::Fencing && !is_open {
         return &[
             "data is lost if A wakes here, even with tokens",
             "lost if A wakes here, even with tokens",
@@ -183,22 +183,11 @@ pub fn flag(params: &Params, is_open: bool) -> &'static [&'static str] {
             "lost here",
         ];
     }
-    let freezes = match params.scenario {
-        Scenario::Overrun | Scenario::Delay | Scenario::Partition => false,
-        Scenario::Normal
-        | Scenario::Pause
-        | Scenario::CheckPause
-        | Scenario::Crash
-        | Scenario::ClockJump
-        | Scenario::Failover
-        | Scenario::Outage
-        | Scenario::Hang
-        | Scenario::Stop
-        | Scenario::Revoke
-        | Scenario::Late
-        | Scenario::Custom => true,
+    let is_pause = match run.params().pause_meaning() {
+        Some(PauseMeaning::Work | PauseMeaning::Delay | PauseMeaning::Partition) => false,
+        Some(PauseMeaning::Pause | PauseMeaning::Outage | PauseMeaning::Skew) | None => true,
     };
-    match (is_open, freezes) {
+    match (is_open, is_pause) {
         (true, true) => {
             &["data is lost if A wakes after this", "lost if A wakes after this", "lost after this"]
         }

@@ -66,7 +66,7 @@ impl Narrator<'_> {
                 format!("{id}’s data arrives without the lock.")
             }
             _ if save.is_late => format!("{id} saves its data, after its lease."),
-            _ if self.setup.workload.kind().keeps_lock() => {
+            _ if self.setup.workload.kind().is_leader() => {
                 format!("{id} writes one update after another.")
             }
             _ if save.is_slow => format!("{id}’s data arrives."),

@@ -136,7 +136,7 @@ impl Narrator<'_> {
             Beginning::Heard { period: Some(period), .. } => {
                 format!("{id} gets the lock, and begins job {period}.")
             }
-            Beginning::Heard { .. } if self.setup.workload.kind().keeps_lock() => {
+            Beginning::Heard { .. } if self.setup.workload.kind().is_leader() => {
                 format!("{id} gets the lock, and leads.")
             }
             Beginning::Heard { is_token_used, handover, .. } => {

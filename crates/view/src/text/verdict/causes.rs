@@ -3,18 +3,18 @@
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Blame, CarelessRenewal, Culprit, Effect};
 use locksim_analysis::run::DelayedMessage;
-use locksim_model::{Fault, FaultKind, Setup, Target};
+use locksim_model::{ClientId, Fault, FaultKind, Setup, Target};
 use locksim_params::faults::print_fault;
 use locksim_params::schema::name;
-use locksim_params::{JobOfA, Key, Params, Renewal};
+use locksim_params::{JobOfA, Key, Renewal, Resolved};
 
 use crate::text::faults::{Tense, fault_clause, message_name};
 use crate::text::names::{capital, list, service_name};
 use crate::text::phrases::{number, seconds, times};
 
 /// Some causes as one clause in the past tense.
-pub fn clauses(Blame { struck, masked }: &Blame, params: &Params) -> String {
-    let struck = counted(struck.iter().map(|culprit| clause(*culprit, params)).collect());
+pub fn clauses(Blame { struck, masked }: &Blame, run: &Resolved) -> String {
+    let struck = counted(struck.iter().map(|culprit| clause(*culprit, run)).collect());
     if masked.is_empty() {
         return struck;
     }
@@ -27,10 +27,10 @@ pub fn clauses(Blame { struck, masked }: &Blame, params: &Params) -> String {
 }
 
 /// The same as the beginning of a sentence.
-pub fn opening(blame: &Blame, params: &Params) -> String {
+pub fn opening(blame: &Blame, run: &Resolved) -> String {
     let is_name =
         matches!(blame.struck.first(), Some(Culprit::Fault(it, _)) if begins_with_service(it));
-    sentence_case(clauses(blame, params), is_name)
+    sentence_case(clauses(blame, run), is_name)
 }
 
 /// Whether the clause for a fault begins with the name of the service.
@@ -52,16 +52,16 @@ fn counted(all: Vec<String>) -> String {
     list(&all.chunk_by(String::eq).map(once).collect::<Vec<String>>())
 }
 
-fn clause(culprit: Culprit, params: &Params) -> String {
+fn clause(culprit: Culprit, run: &Resolved) -> String {
     match culprit {
-        Culprit::Fault(it, effect) => fault(&it, effect, &params.setup()),
+        Culprit::Fault(it, effect) => fault(&it, effect, run.setup()),
         Culprit::CarelessRelease { by, holder, next } => {
             let next = next.map(|next| format!(", and let {next} in"));
             format!("{by} deleted {holder}’s key{}", next.unwrap_or_default())
         }
         Culprit::CarelessRenewal(renewal) => careless_renewal(renewal),
-        Culprit::Setting(key) => setting(key, params)
-            .unwrap_or_else(|| format!("the run had {}", Cause::Setting(key).print(params))),
+        Culprit::Setting(key) => setting(key, run)
+            .unwrap_or_else(|| format!("the run had {}", Cause::Setting(key).print(run))),
     }
 }
 
@@ -93,11 +93,11 @@ fn fault(fault: &Fault, effect: Effect, setup: &Setup) -> String {
 }
 
 /// `None` if the key has no words of its own.
-fn setting(key: &Key, given: &Params) -> Option<String> {
-    let (params, setup) = (given.as_custom(), given.setup());
+fn setting(key: &Key, run: &Resolved) -> Option<String> {
+    let (params, setup) = (*run.to_custom().params(), run.setup());
     Some(match key.name {
         name::JOB if params.job == JobOfA::Checks => "A checked its lease".into(),
-        name::JOB => format!("A’s work took {}", seconds(params.pause)),
+        name::JOB => format!("A’s work took {}", seconds(setup.clients[ClientId::A].work)),
         name::WORK => format!("the work took {}", seconds(params.work)),
         name::POOL => "the lock belonged to a pooled connection".into(),
         name::UNLOCK => "the lock was released before the commit".into(),

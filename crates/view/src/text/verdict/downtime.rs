@@ -3,7 +3,7 @@
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Downtime, Holdup};
 use locksim_model::{Ended, Fault, Protocol, RecordRules, Setup};
-use locksim_params::{Params, schema};
+use locksim_params::schema;
 
 use super::causes::{begins_with_service, sentence_case};
 use crate::text::faults::{Tense, fault_clause};
@@ -20,20 +20,20 @@ pub fn faults<'a>(faults: impl IntoIterator<Item = &'a Fault>, setup: &Setup) ->
 }
 
 /// The faults and the rules that made it so long, apart from causes that are `told` already.
-pub fn reasons(downtime: &Downtime, params: &Params, told: &[Cause]) -> String {
-    let faults = untold_faults(downtime, params, told).map(|it| format!(" {it}."));
-    faults.unwrap_or_default() + &rules(downtime, params, told)
+pub fn reasons(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
+    let faults = untold_faults(downtime, setup, told).map(|it| format!(" {it}."));
+    faults.unwrap_or_default() + &rules(downtime, setup, told)
 }
 
 /// Only the faults, as the beginning of a sentence.
-pub fn untold_faults(downtime: &Downtime, params: &Params, told: &[Cause]) -> Option<String> {
-    faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), &params.setup())
+pub fn untold_faults(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> Option<String> {
+    faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), setup)
 }
 
 /// The same without the faults.
-pub fn rules(downtime: &Downtime, params: &Params, told: &[Cause]) -> String {
+pub fn rules(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
     let Downtime { holder, awaited, ref holdups, .. } = *downtime;
-    let (setup, service) = (params.setup(), service_name(params.service));
+    let service = service_name(setup.service.kind());
     let who = holder.map_or("The last holder".into(), |it| it.to_string());
     let lease = seconds(setup.granted_lease());
     let say = |holdup: &Holdup| match holdup {
@@ -44,12 +44,14 @@ pub fn rules(downtime: &Downtime, params: &Params, told: &[Cause]) -> String {
         }
         Holdup::NoRelease => format!(" {who} did not release the lock."),
         Holdup::Hold if told.contains(&Cause::Setting(&schema::HOLD)) => String::new(),
-        Holdup::Hold => format!(" The lock has a minimum hold of {}.", seconds(params.hold)),
+        Holdup::Hold => {
+            format!(" The lock has a minimum hold of {}.", seconds(setup.workload.hold()))
+        }
         Holdup::Grace => format!(" {service} ends a session only after twice its TTL of {lease}."),
         Holdup::Keepalive => {
             format!(
                 " Only TCP keepalive noticed the silent host, after {}.",
-                seconds(params.keepalive)
+                seconds(setup.profile().keepalive())
             )
         }
         Holdup::LockDelay => {

@@ -4,7 +4,6 @@ use locksim_analysis::Run;
 use locksim_analysis::explanation::{Calm, Downtime, Fate, Harmless, Leadership, Sequel, Term};
 use locksim_analysis::run::Refused;
 use locksim_model::{ClientId, Duration, Ended, GaveUp, Refusal, ServiceKind, Setup};
-use locksim_params::Params;
 
 use super::downtime::{faults, reasons, rules};
 use super::{Finale, data_of};
@@ -18,7 +17,7 @@ pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Fin
         Harmless::JobsDone { dropped, unlocked, skipped } => {
             return jobs_done(dropped, unlocked, skipped);
         }
-        Harmless::Led(leadership) => return led(leadership, &run.params, downtime),
+        Harmless::Led(leadership) => return led(leadership, run.setup(), downtime),
         Harmless::Refused { refusal, reader, sequel, has_saved_later } => {
             let title = match refusal.late || sequel != Sequel::None {
                 true => safe_data(run),
@@ -33,7 +32,7 @@ pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Fin
         Harmless::GaveUp { client, why, left, sequel } => {
             return Finale::new(
                 safe_data(run),
-                gave_up(client, why, left, sequel, run.params.service),
+                gave_up(client, why, left, sequel, run.setup().service.kind()),
             );
         }
         Harmless::Guarded { late } => {
@@ -42,7 +41,7 @@ pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Fin
             format!("{}The check of {check} protects the data.", late.unwrap_or_default())
         }
         Harmless::Waited { waiter, length } => {
-            let why = downtime.map(|it| reasons(it, &run.params, &[])).unwrap_or_default();
+            let why = downtime.map(|it| reasons(it, run.setup(), &[])).unwrap_or_default();
             return Finale::new(
                 NOTHING_LOST,
                 format!("{waiter} had to wait for {}.{why}", about(length)),
@@ -59,7 +58,7 @@ pub fn finale(run: &Run, harmless: Harmless, downtime: Option<&Downtime>) -> Fin
     let wait = downtime
         .filter(|it| !it.holdups.is_empty() || it.awaited.is_some_and(|why| why != Ended::Released))
         .map(|it| {
-            format!(" Nobody worked for {}.{}", about(it.length), reasons(it, &run.params, &[]))
+            format!(" Nobody worked for {}.{}", about(it.length), reasons(it, run.setup(), &[]))
         });
     Finale::new(NOTHING_LOST, reason + &wait.unwrap_or_default())
 }
@@ -200,14 +199,14 @@ fn jobs_done(
 
 fn led(
     Leadership { first, term, refused }: Leadership,
-    params: &Params,
+    setup: &Setup,
     downtime: Option<&Downtime>,
 ) -> Finale {
     let (title, what) = match downtime {
-        Some(downtime) => gap(downtime, params),
-        None => without_gap(first, term, params.service),
+        Some(downtime) => gap(downtime, setup),
+        None => without_gap(first, term, setup.service.kind()),
     };
-    let why = downtime.map(|it| rules(it, params, &[])).unwrap_or_default();
+    let why = downtime.map(|it| rules(it, setup, &[])).unwrap_or_default();
     let change = match term {
         Term::Ended { fate: end, successor }
             if downtime.is_some_and(|it| it.successor.is_none()) =>
@@ -226,7 +225,7 @@ fn led(
 }
 
 /// Title and first sentence for the longest time without work.
-fn gap(downtime: &Downtime, params: &Params) -> (String, String) {
+fn gap(downtime: &Downtime, setup: &Setup) -> (String, String) {
     let length = about(downtime.length);
     let (title, end) = match (downtime.successor, downtime.predecessor) {
         (Some(next), holder) if holder == Some(next) => {
@@ -238,7 +237,7 @@ fn gap(downtime: &Downtime, params: &Params) -> (String, String) {
             format!("{} went on", holder.map_or("the leader".into(), |it| it.to_string())),
         ),
     };
-    let what = match faults(&downtime.faults, &params.setup()) {
+    let what = match faults(&downtime.faults, setup) {
         Some(cause) if downtime.faults.len() == 1 && downtime.successor.is_some() => {
             format!("{cause}, and {end}.")
         }

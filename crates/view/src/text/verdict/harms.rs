@@ -6,7 +6,6 @@ use locksim_analysis::explanation::{
 };
 use locksim_analysis::run::{ClientAttempt, Turn};
 use locksim_model::{Ended, OutcomeClass, Policy, Setup, WorkloadKind};
-use locksim_params::ServiceOption;
 
 use super::causes::{careless_renewal, opening};
 use super::data_of;
@@ -44,7 +43,10 @@ pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
             format!("No other job starts for {}", about(turn.span.length()))
         }
         Evidence::Missed { row, .. } => {
-            format!("The job did not run for {}", seconds(run.params.every * row as u64))
+            format!(
+                "The job did not run for {}",
+                seconds(run.setup().workload.period().unwrap_or_default() * row as u64)
+            )
         }
         Evidence::Stepdown { were_healthy: false, .. } => {
             format!("{who} gave up before the lock was lost")
@@ -67,7 +69,7 @@ pub fn title(run: &Run, Case { finding, evidence, .. }: &Case) -> String {
 
 /// The causes, and how they led to the harm.
 pub fn reason(run: &Run, case: &Case) -> String {
-    let service = service_name(run.params.service);
+    let service = service_name(run.setup().service.kind());
     let is_of_client =
         |it: &Culprit| !matches!(it, Culprit::Fault(fault, _) if fault.target.client().is_none());
     let lease = match (case.outlasts_lease, seconds(run.setup().granted_lease())) {
@@ -107,19 +109,17 @@ pub fn reason(run: &Run, case: &Case) -> String {
             missed(run, blocker.filter(|_| !is_blocker_done), row, recurs)
         }
         Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
-            Some(client) => {
-                match run.params.tries.filter(|_| run.params.has_option(ServiceOption::Tries)) {
-                    Some(tries) => {
-                        format!(" {client} stopped waiting after {}.", count_tries(tries))
-                    }
-                    None => format!(" {client} lost its place in the queue."),
+            Some(client) => match run.setup().profile().max_attempts() {
+                Some(tries) => {
+                    format!(" {client} stopped waiting after {}.", count_tries(tries))
                 }
-            }
+                None => format!(" {client} lost its place in the queue."),
+            },
             None => why.map(stranded).unwrap_or_default(),
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
     };
-    format!("{}{lease}.{how}", opening(&case.blame, &run.params))
+    format!("{}{lease}.{how}", opening(&case.blame, &run.resolved))
 }
 
 /// What a leader achieved by giving up. Empty for any other harm.

@@ -42,7 +42,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     for other @ Case { finding, blame, .. } in others {
         let title = harms::title(run, other);
         if worst.is_none_or(|worst| worst.causes != finding.causes) {
-            reason += &format!(" {title}: {}.", clauses(blame, &run.params));
+            reason += &format!(" {title}: {}.", clauses(blame, &run.resolved));
             let stays_in_pool = matches!(
                 other.evidence,
                 Evidence::Stuck(Some(Stranded::InPool))
@@ -58,8 +58,8 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let is_outranked =
         worst.is_some_and(|it| ![Property::Stepdown, Property::MissedJob].contains(&it.harm));
     if let Some(downtime) = downtime.as_ref().filter(|_| is_outranked) {
-        let why = downtime::reasons(downtime, &run.params, &told(explanation));
-        if run.workload().keeps_lock() {
+        let why = downtime::reasons(downtime, run.setup(), &told(explanation));
+        if run.workload().is_leader() {
             reason += &format!(" Nobody led for {}.{why}", about(downtime.length));
         } else if !why.is_empty() {
             reason += &format!(" Nobody worked for {}.{why}", about(downtime.length));
@@ -69,7 +69,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         reason +=
             &format!(" The run is cut short after {}.", seconds(run.trace.end.since(Time::ZERO)));
     }
-    let causes = diagnosis.causes().iter().map(|cause| cause.print(&run.params)).collect();
+    let causes = diagnosis.causes().iter().map(|cause| cause.print(&run.resolved)).collect();
     Verdict { title, reason, causes, is_bad: diagnosis.class.is_harmful() }
 }
 
@@ -100,22 +100,22 @@ fn told(explanation: &Explanation) -> Vec<Cause> {
 
 /// The worst harm of a run, and the time without work that came with it.
 fn harm(run: &Run, explanation: &Explanation, case: &Case, conditions: Option<&Blame>) -> Finale {
-    let also = conditions.map(|it| format!(" Also, {}.", clauses(it, &run.params)));
+    let also = conditions.map(|it| format!(" Also, {}.", clauses(it, &run.resolved)));
     let (title, reason) =
         (harms::title(run, case) + ".", harms::reason(run, case) + &also.unwrap_or_default());
     let Some(downtime) = &explanation.downtime else {
         return Finale::new(title, reason + harms::price(case));
     };
     let told = told(explanation);
-    let (length, why) = (about(downtime.length), downtime::reasons(downtime, &run.params, &told));
+    let (length, why) = (about(downtime.length), downtime::reasons(downtime, run.setup(), &told));
     // The smallest cause of a harm need not be that of its longest gap.
-    let own_faults = downtime::untold_faults(downtime, &run.params, &told);
+    let own_faults = downtime::untold_faults(downtime, run.setup(), &told);
     match case.finding.harm {
         // The words about missed jobs have the length, and the lock that stood in their way.
         Property::MissedJob => {
             let rules = downtime::rules(
                 &Downtime { awaited: None, ..downtime.clone() },
-                &run.params,
+                run.setup(),
                 &told,
             );
             Finale::new(

@@ -1,14 +1,14 @@
 //! A fault that the search has started, and the order that decides which run is the smallest.
 
-use locksim_model::{Duration, Extent, Fault, Time};
-use locksim_params::ranges;
+use crate::fault::{Extent, Fault};
+use crate::time::{Duration, Time};
 
 /// A fault that has begun.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InjectedFault {
     /// When it began.
     pub at: Time,
-    /// The fault as a link lists it. While it is open, it lasts as long as it can.
+    /// The fault as a setup lists it. While it is open, it lasts as long as it can.
     pub fault: Fault,
     /// Whether it is still to be settled when it ends.
     pub is_open: bool,
@@ -20,14 +20,15 @@ impl InjectedFault {
         self.is_open || self.fault.outlasts(at.since(self.at))
     }
 
-    /// What it adds to the size of its schedule. An open fault counts for as long as it has lasted.
-    pub fn size(&self, now: Time) -> Duration {
+    /// Returns what it adds to the size of its schedule. An open fault counts for as long as it has
+    /// lasted, and a permanent one for the whole `horizon`.
+    pub fn size(&self, now: Time, horizon: Duration) -> Duration {
         match self.fault.extent {
             _ if self.is_open && self.fault.target.writer().is_some() => Duration::ZERO,
             _ if self.is_open => now.since(self.at),
             Extent::Instant => Duration::ZERO,
             Extent::For(amount) | Extent::By(amount) => amount,
-            Extent::Forever => *ranges::FAULT.end(),
+            Extent::Forever => horizon,
         }
     }
 }
@@ -36,7 +37,7 @@ impl InjectedFault {
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Size {
     /// The sizes of all its faults together.
-    pub length: Duration,
+    pub duration: Duration,
     /// When each of them begins.
     pub starts: Vec<Time>,
 }

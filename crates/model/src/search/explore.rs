@@ -1,12 +1,16 @@
 //! Tries every combination of faults, the fewest first.
 
-use locksim_model::{Fault, FaultList, InjectionPoint, Onset, Outcome, Status, Time};
-use locksim_params::{Bounds, Params};
-
+use super::bounds::Bounds;
 use super::branch::Branch;
-use super::findings::{Findings, SearchProgress};
 use super::injected::Size;
-use super::scope::Scope;
+use super::result::{SearchProgress, SearchResult};
+use super::space::SearchSpace;
+use crate::fault::{Fault, FaultList};
+use crate::monitor::Status;
+use crate::outcome::Outcome;
+use crate::setup::Setup;
+use crate::time::Time;
+use crate::world::{InjectionPoint, Onset};
 
 /// A run from which others branch off.
 #[derive(Debug)]
@@ -39,12 +43,13 @@ impl StackFrame {
     }
 }
 
-/// A search over schedules, which can be interrupted at any time.
+/// A search over fault schedules. [`finish`](Self::finish) runs it to its end, and
+/// [`advance`](Self::advance) runs it in slices.
 #[derive(Debug)]
 pub struct Search {
-    scope: Scope,
-    /// How many faults were to be added at the most, whether there is room for them or not.
-    asked: u8,
+    space: SearchSpace,
+    /// The effective bounds of the space.
+    bounds: Bounds,
     /// All that can begin.
     candidates: Vec<Fault>,
     /// How many added faults the schedules have that it tries now.
@@ -57,7 +62,7 @@ pub struct Search {
     states: u64,
     /// How many runs were copied.
     copies: u64,
-    best: Option<(Size, Params)>,
+    best: Option<(Size, Setup)>,
     is_over: bool,
     /// How many steps it may take.
     budget: u64,
@@ -69,13 +74,17 @@ impl Search {
     /// How many states a search visits at the most, unless it gets another budget.
     pub const BUDGET: u64 = 100_000_000;
 
-    /// A search in the runs of a link that has not begun.
-    pub fn new(params: &Params, bounds: Bounds) -> Search {
-        let scope = Scope::new(params, bounds);
+    /// Prepares a search that adds faults within `bounds` to those of `setup`.
+    pub fn new(setup: Setup, bounds: Bounds) -> Search {
+        Search::within(SearchSpace::new(setup, bounds))
+    }
+
+    /// Prepares a search of `space`.
+    pub fn within(space: SearchSpace) -> Search {
         let mut search = Search {
-            scope,
-            asked: bounds.max_faults,
-            candidates: scope.faults(),
+            space,
+            bounds: space.bounds(),
+            candidates: space.faults(),
             level: 0,
             stack: Vec::new(),
             places: 0,
@@ -91,18 +100,19 @@ impl Search {
         search
     }
 
-    /// The same search with another budget of states.
+    /// Returns the search with another limit on the states that it visits. A search that reaches
+    /// the limit is incomplete.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Search {
         Search { budget, ..self }
     }
 
-    /// What it looks for, and how far that can go in these runs.
+    /// Returns the [effective bounds](SearchSpace::bounds).
     pub fn bounds(&self) -> Bounds {
-        self.scope.bounds()
+        self.bounds
     }
 
-    /// Goes on for about `steps` steps of runs. To copy a run counts as a step. Returns whether
+    /// Continues for about `steps` simulation steps; cloning a run counts as one. Returns whether
     /// there is more to try.
     pub fn advance(&mut self, steps: u64) -> bool {
         let until = self.states + self.copies + steps;
@@ -115,13 +125,13 @@ impl Search {
         !self.is_over
     }
 
-    /// Goes on to the end.
-    pub fn finish(mut self) -> Findings {
+    /// Runs the search to its end.
+    pub fn finish(mut self) -> SearchResult {
         while self.advance(u64::MAX / 2) {}
-        self.findings()
+        self.result()
     }
 
-    /// How far it has come.
+    /// Returns how far the search has come.
     pub fn progress(&self) -> SearchProgress {
         let part = match self.stack.first() {
             Some(trunk) if self.level > 0 => {
@@ -135,20 +145,20 @@ impl Search {
         SearchProgress { faults: self.level as u8, part, runs: self.runs }
     }
 
-    /// What has come of it so far.
-    pub fn findings(&self) -> Findings {
-        let counterexample = self.best.as_ref().map(|(_, params)| *params);
-        Findings {
+    /// Returns the result so far.
+    pub fn result(&self) -> SearchResult {
+        let counterexample = self.best.as_ref().map(|(_, setup)| *setup);
+        SearchResult {
             runs: self.runs,
             states: self.states,
             counterexample,
-            asked: self.asked,
+            requested_faults: self.space.requested_faults(),
             is_complete: self.is_over && !self.has_gaps,
         }
     }
 
     fn start(&mut self) {
-        let branch = Branch::new(*self.scope.base(), self.bounds().property);
+        let branch = Branch::new(&self.space, self.bounds().property);
         let here = Some(branch.first_place());
         let waiting = vec![0; self.candidates.len()];
         self.stack.push(StackFrame { branch, here, cursor: 0, passed: 0, waiting });
@@ -250,7 +260,7 @@ impl Search {
 
     /// Whether its faults are longer by now than those of a run that is known to go wrong.
     fn is_too_long(&self, branch: &Branch) -> bool {
-        self.best.as_ref().is_some_and(|(best, _)| branch.length() > best.length)
+        self.best.as_ref().is_some_and(|(best, _)| branch.duration() > best.duration)
     }
 
     fn step(&mut self) {
@@ -287,7 +297,8 @@ impl Search {
 
     /// Counts a run that is decided.
     fn leave(&mut self, mut frame: StackFrame, status: Status) {
-        self.has_gaps |= status == Status::Open || frame.branch.has_gaps() && self.asked > 0;
+        self.has_gaps |=
+            status == Status::Open || frame.branch.has_gaps() && self.space.requested_faults() > 0;
         let missing = self.level - frame.branch.begun();
         if missing == 1 {
             // The faults that waited for a later place have had no effect.
@@ -309,18 +320,16 @@ impl Search {
     fn take(&mut self, branch: &Branch) {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
-            let base = self.scope.base();
-
+            let base = self.space.base();
             // Of the faults that begin in the same microsecond, those that were added come first.
             let Some(faults) = FaultList::of(branch.faults().chain(base.faults.iter().copied()))
             else {
                 return;
             };
-            let params = Params { faults, ..*base };
-            // Its link may leave out other steps than the search did.
-            let replays = |given: Params| self.bounds().property.is_in(&Outcome::of(given.setup()));
-            if !branch.has_gaps() || params.checked().is_some_and(replays) {
-                self.best = Some((size, params));
+            let setup = base.with_faults(faults);
+            // A replay may leave out other steps than the search did.
+            if !branch.has_gaps() || self.bounds.property.is_in(&Outcome::of(setup)) {
+                self.best = Some((size, setup));
             }
         }
     }
@@ -337,14 +346,9 @@ impl Search {
 
 #[cfg(test)]
 mod tests {
-    use locksim_params::Query;
-
     use super::*;
-
-    fn begun(link: &str, bounds: &str) -> Search {
-        let bounds = Bounds::read(bounds).expect("these are bounds");
-        Search::new(&Query::parse(link).0.params.settled(), bounds)
-    }
+    use crate::search::FaultKinds;
+    use crate::{Check, Duration, FaultKind, Property, Redlock, Service, ServiceKind};
 
     /// How many schedules are decided if no server stands for another one.
     fn one_by_one(mut search: Search) -> u64 {
@@ -359,10 +363,21 @@ mod tests {
 
     #[test]
     fn servers_that_are_alike_count_as_often_as_there_are_of_them() {
-        let redlock = "service=redlock&scenario=custom&nodes=3&lease=1&storage=conditional";
-        for bounds in ["overwritten:1:cut", "overwritten:1:pause.jump.restart", "late:1"] {
-            let alike = begun(redlock, bounds).finish().runs;
-            assert_eq!(alike, one_by_one(begun(redlock, bounds)), "{bounds}");
+        let Service::Redlock(redlock) = Service::new(ServiceKind::Redlock, Duration::from_secs(1))
+        else {
+            panic!("the service is Redlock");
+        };
+        let three_nodes = Service::Redlock(Redlock { nodes: 3, ..redlock });
+        let setup = Setup { check: Check::Version, ..Setup::new(three_nodes) };
+        let overwritten =
+            |kinds| Bounds { kinds: FaultKinds::of(kinds), ..Bounds::new(Property::Overwritten) };
+        for bounds in [
+            overwritten(&[FaultKind::Partition]),
+            overwritten(&[FaultKind::Pause, FaultKind::Jump, FaultKind::Restart]),
+            Bounds::new(Property::LateWrite),
+        ] {
+            let alike = Search::new(setup, bounds).finish().runs;
+            assert_eq!(alike, one_by_one(Search::new(setup, bounds)), "{bounds:?}");
         }
     }
 }

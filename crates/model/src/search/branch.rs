@@ -1,13 +1,15 @@
 //! One way through the search: a running world, and the faults that were started in it.
 
-use locksim_model::{
-    Activity, Anchor, ClientId, Duration, Fault, InjectionPoint, Monitor, Onset, Property, Start,
-    Status, Time, World,
-};
-use locksim_params::{Bounds, Params, ranges};
-
+use super::bounds::Bounds;
 use super::injected::{InjectedFault, Size};
+use super::space::SearchSpace;
 use super::symmetry::Servers;
+use crate::fault::{Anchor, Fault, Start};
+use crate::monitor::{Monitor, Status};
+use crate::node::ClientId;
+use crate::property::Property;
+use crate::time::{Duration, Time};
+use crate::world::{Activity, InjectionPoint, Onset, World};
 
 /// The run, and its schedule so far.
 #[derive(Clone, Debug)]
@@ -16,10 +18,11 @@ pub struct Branch {
     monitor: Monitor,
     /// The number of the last write to which each client has come.
     at_write: [Option<u32>; ClientId::MOST],
-    faults: [Option<InjectedFault>; Bounds::MOST as usize],
+    faults: [Option<InjectedFault>; Bounds::MAX_FAULTS as usize],
     /// The servers that are alike.
     alike: Servers,
-
+    /// See [`SearchSpace::with_horizon`].
+    horizon: Duration,
     /// What may have happened since the place before.
     since: Activity,
     /// How many schedules it stands for.
@@ -28,13 +31,14 @@ pub struct Branch {
 
 impl Branch {
     /// A run that begins.
-    pub fn new(params: Params, bad: Property) -> Branch {
+    pub fn new(space: &SearchSpace, property: Property) -> Branch {
         Branch {
-            world: World::new(params.setup()),
-            monitor: Monitor::new(bad, &params.setup()),
+            world: World::new(*space.base()),
+            monitor: Monitor::new(property, space.base()),
             at_write: [None; ClientId::MOST],
-            faults: [None; Bounds::MOST as usize],
-            alike: Servers::alike(&params),
+            faults: [None; Bounds::MAX_FAULTS as usize],
+            alike: Servers::alike(space.base()),
+            horizon: space.horizon(),
             since: Activity::ALL,
             weight: 1,
         }
@@ -63,20 +67,23 @@ impl Branch {
 
     /// How long the faults are together. One that still goes on counts for as long as it has
     /// lasted.
-    pub fn length(&self) -> Duration {
+    pub fn duration(&self) -> Duration {
         let now = self.world.now();
-        self.faults.iter().flatten().fold(Duration::ZERO, |sum, begun| sum + begun.size(now))
+        self.faults
+            .iter()
+            .flatten()
+            .fold(Duration::ZERO, |sum, begun| sum + begun.size(now, self.horizon))
     }
 
     /// The size of the schedule, once all its faults are settled.
     pub fn size(&self) -> Size {
         Size {
-            length: self.length(),
+            duration: self.duration(),
             starts: self.faults.iter().flatten().map(|begun| begun.at).collect(),
         }
     }
 
-    /// The faults as a link lists them.
+    /// The faults as a setup lists them.
     pub fn faults(&self) -> impl Iterator<Item = Fault> {
         self.faults.iter().flatten().map(|begun| begun.fault)
     }
@@ -130,7 +137,7 @@ impl Branch {
     pub fn onset(&self, fault: &Fault, here: InjectionPoint) -> Onset {
         let at = self.time_of(here);
         let goes_on = |begun: &InjectedFault| begun.fault.is_like(fault) && begun.goes_on(at);
-        if at > ranges::LATEST || self.faults.iter().flatten().any(goes_on) {
+        if at > Time::ZERO + self.horizon || self.faults.iter().flatten().any(goes_on) {
             return Onset::Impossible;
         }
         self.world.onset(fault, here, self.since)

@@ -1,21 +1,21 @@
 //! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
 
-use locksim_model::ServerId;
-use locksim_params::Params;
+use crate::node::ServerId;
+use crate::setup::Setup;
 
 /// Some lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Servers(u8);
 
 impl Servers {
-    /// The servers that behave alike, because no fault of the link hits a single one of them. With
+    /// The servers that behave alike, because no fault of the setup hits a single one of them. With
     /// jitter there are none, because the messages of each take their own time.
-    pub fn alike(params: &Params) -> Servers {
+    pub fn alike(setup: &Setup) -> Servers {
         let mut servers = Servers(0);
-        if params.jitter.is_zero() {
-            servers.0 = (1 << params.setup().servers()) - 1;
+        if setup.jitter.is_zero() {
+            servers.0 = (1 << setup.servers()) - 1;
         }
-        for fault in params.setup().faults.iter() {
+        for fault in setup.faults.iter() {
             if let Some(server) = fault.target.server() {
                 servers.remove(server);
             }

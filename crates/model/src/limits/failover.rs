@@ -1,0 +1,100 @@
+//! The longest time from the holder's crash until the next client acquires the lock.
+
+use super::limit::{Limit, NoLimit};
+use super::margin::Margins;
+use super::worst_case::{A, B, MICROSECOND, aligned, first_event, slowest};
+use crate::event::EventKind;
+use crate::fault::{Fault, FaultKind, Start, Target};
+use crate::outcome::{Ending, Outcome};
+use crate::protocol::Protocol;
+use crate::setup::Setup;
+use crate::time::{Duration, Time};
+
+/// How many seeds are tried where a waiter's slowest polling is not known.
+const SEEDS: u32 = 256;
+
+/// Returns the longest time from the holder's crash until the next client acquires the lock.
+/// `lock` must have no faults.
+///
+/// The holder crashes right after it has requested a full lease, and the next client just misses the
+/// expiry. That client never gives up.
+pub fn failover_time(lock: &Setup) -> Limit {
+    let (margin, profile) = (Margins::of(lock).failover, lock.profile());
+    let waits = lock.workload.period().is_none();
+    let mut lock = slowest(lock).with_first_clients(2);
+    lock.service = lock.service.with_endless_polling(waits);
+    let lock = aligned(lock, (profile.finite_lease() + lock.latency).saturating_sub(MICROSECOND));
+    let crash = worst_crash_time(&lock);
+    let run = with_crash(&lock, crash);
+    if profile.is_pooled() {
+        // The pool keeps the lock. Only chance lets the next client in.
+        let mut runs = (0..SEEDS).map(|seed| Setup { seed, ..run });
+        let witness = runs.find(|it| Outcome::of(*it).waits.is_empty()).unwrap_or(run);
+        return Limit { duration: Err(NoLimit::Unbounded), witness };
+    }
+    let waits_at_random = match profile.protocol {
+        Protocol::Sessions(_) => waits && profile.is_random,
+        Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
+    };
+    let mut longest = Limit { duration: Ok(Duration::ZERO), witness: run };
+    for seed in 0..if waits_at_random { SEEDS } else { 1 } {
+        let witness = Setup { seed, ..run };
+        let Some(acquired) = first_event(witness, |it| matches!(it, EventKind::Acquired { .. }))
+        else {
+            let is_cut_short = Outcome::of(witness).ending == Ending::CutShort;
+            let why = if is_cut_short { NoLimit::Unknown } else { NoLimit::Unbounded };
+            return Limit { duration: Err(why), witness };
+        };
+        let wait = acquired.since(crash) + margin;
+        if longest.duration.is_ok_and(|known| known < wait) {
+            longest = Limit { duration: Ok(wait), witness };
+        }
+    }
+    longest
+}
+
+/// Returns the first moment at which A can crash and still be granted the lock.
+fn worst_crash_time(lock: &Setup) -> Time {
+    let until_request = match lock.profile().protocol {
+        Protocol::Sessions(_) | Protocol::Keys(_) => Duration::ZERO,
+        // The holder reads the record first.
+        Protocol::Record(_) => lock.latency * 2,
+        Protocol::Connection(_) => lock.latency,
+    };
+    lock.clients[A].start + until_request + MICROSECOND
+}
+
+/// Returns the run in which A crashes at `at`, and B starts at its worst moment.
+fn with_crash(lock: &Setup, at: Time) -> Setup {
+    let crash = Fault::crash(A).starting(Start::At(at));
+    let mut run = lock.with_faults([crash]);
+    let waits = lock.workload.period().is_none();
+    let start = match lock.profile().protocol {
+        Protocol::Sessions(rules)
+            if waits && (rules.delay_retry.is_zero() || rules.lock_delay.is_zero()) =>
+        {
+            run.clients[B].start
+        }
+        Protocol::Sessions(_) | Protocol::Keys(_) => just_too_early(&run, at),
+        // B reads just before A's update arrives, and sees that update only at its next poll.
+        Protocol::Record(_) => at - MICROSECOND * 2,
+        Protocol::Connection(_) => {
+            // The whole host is gone, so nothing closes the connection.
+            let target = Target::Connection(A, None);
+            run = run.with_faults([crash, Fault { kind: FaultKind::Partition, target, ..crash }]);
+            if waits { run.clients[B].start } else { just_too_early(&run, at) }
+        }
+    };
+    run.with_start(B, start)
+}
+
+/// Returns the start with which a request of B arrives one microsecond before the lock is free.
+fn just_too_early(run: &Setup, crash: Time) -> Time {
+    let expiry = first_event(*run, |kind| matches!(kind, EventKind::Ended { .. }))
+        .unwrap_or(crash + run.profile().finite_lease());
+    let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
+    // B's timer fires in the first period, but after A's.
+    run.workload.period().map_or(start, |period| {
+        crash + Duration::from_micros(start.since(crash).as_micros() % period.as_micros().max(1))
+    })
+}

@@ -1,0 +1,62 @@
+//! A single limit, and the bisection that finds one.
+
+use crate::setup::Setup;
+use crate::time::Duration;
+
+/// A worst-case duration, and a run that shows it.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Limit {
+    /// The duration, or why there is none.
+    pub duration: Result<Duration, NoLimit>,
+    /// A run at the limit. If there is no duration, the run shows why.
+    pub witness: Setup,
+}
+
+impl Limit {
+    /// Returns a sort key that orders limits by how much they allow. An unknown limit guarantees
+    /// nothing, so it ranks below every duration.
+    pub fn rank(&self) -> impl Ord + use<> {
+        match self.duration {
+            Err(NoLimit::Impossible) => (0, Duration::ZERO),
+            Err(NoLimit::Unknown) => (1, Duration::ZERO),
+            Ok(duration) => (2, duration),
+            Err(NoLimit::Unbounded) => (2, Duration::FOREVER),
+        }
+    }
+}
+
+/// Why a limit has no duration.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NoLimit {
+    /// The wait never ends, or the holder tolerates a fault of any duration.
+    Unbounded,
+    /// No duration works, not even zero.
+    Impossible,
+    /// The limit was not computed, for example because a run would take too many steps.
+    Unknown,
+}
+
+/// Returns whether a tolerance is known to be at least `duration`.
+pub fn covers(tolerance: Result<Duration, NoLimit>, duration: Duration) -> bool {
+    match tolerance {
+        Ok(longest) => duration <= longest,
+        Err(why) => why == NoLimit::Unbounded,
+    }
+}
+
+/// Returns the highest number that `passes`, by bisection. `good` is assumed to pass and `bad` to
+/// fail, and neither is tested.
+pub fn last_passing(mut good: u64, mut bad: u64, passes: impl Fn(u64) -> bool) -> u64 {
+    while bad > good + 1 {
+        let middle = good.midpoint(bad);
+        if passes(middle) { good = middle } else { bad = middle }
+    }
+    good
+}
+
+/// Returns the longest duration below `too_long` that `passes`, in whole milliseconds.
+pub(super) fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
+    let passes = |millis| passes(Duration::from_millis(millis));
+    Duration::from_millis(last_passing(0, too_long.as_millis(), passes))
+}

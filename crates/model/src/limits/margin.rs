@@ -1,0 +1,100 @@
+//! Safety margins for the timings that the limits do not run.
+//!
+//! The limits run a lock on its slowest network and with its longest first random wait. With jitter
+//! or further random waits, some other timing can be worse. Each protocol has one function here
+//! that bounds by how much. The tests check these bounds against runs with random seeds.
+
+use super::worst_case::{A, slowest};
+use crate::protocol::{Protocol, SessionRules};
+use crate::setup::{Renewing, Setup};
+use crate::time::Duration;
+
+/// How much worse than the tried runs any other run can be.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Margins {
+    /// Added to every pause that a holder has to tolerate.
+    pub pause: Duration,
+    /// Added to every outage that a holder has to tolerate.
+    pub outage: Duration,
+    /// Added to the measured failover time.
+    pub failover: Duration,
+    /// How long a partitioned leader may work after its lease has expired, whatever its settings.
+    pub step_down: Duration,
+}
+
+impl Margins {
+    pub fn of(lock: &Setup) -> Margins {
+        match lock.profile().protocol {
+            Protocol::Sessions(rules) => sessions(lock, rules),
+            Protocol::Keys(_) => keys(lock),
+            Protocol::Record(_) => record(lock),
+            Protocol::Connection(_) => connection(lock),
+        }
+    }
+}
+
+/// The margins of a session (etcd, ZooKeeper, Chubby, Consul), on top of those of its renewals.
+///
+/// - Outage: a client may reconnect several times, and only its first random wait is known to be the
+///   longest. A leader that steps down as soon as it is disconnected never gets that far.
+/// - Failover: a waiter that is unsure of its own session confirms it before it takes the lock, which
+///   is one more round trip.
+/// - Step-down: a library without a deadline that checks its lease only periodically notices the expiry
+///   up to one period late, and it counts the lease from a reply that was still in transit.
+fn sessions(lock: &Setup, rules: SessionRules) -> Margins {
+    let (renewal, slowest) = (renewal(lock), slowest(lock));
+    let reconnect =
+        match lock.library.sessions().suspends_leadership && lock.workload.kind().is_leader() {
+            true => Duration::ZERO,
+            false => rules.connection.longest_reconnect() + lock.library.sessions().reconnect_delay,
+        };
+    let confirms_session = rules.token_comes_with_grant
+        && lock.workload.period().is_none()
+        && slowest.longest_renewal() >= lock.granted_lease();
+    let scan = rules.given_up.scan;
+    let checks_periodically = !scan.is_zero() && lock.deadline.is_none();
+    Margins {
+        outage: renewal.outage + reconnect,
+        failover: only_if(confirms_session, slowest.latency * 2),
+        step_down: only_if(checks_periodically, scan + lock.longest_trip() * 3),
+        ..renewal
+    }
+}
+
+/// The margins of a key with a TTL (Redis, Redlock, ShedLock), which are only those of its renewals.
+/// The failover needs none, because the waiter's slowest polling is run.
+fn keys(lock: &Setup) -> Margins {
+    renewal(lock)
+}
+
+/// The margins of a record that waiters time (Kubernetes), on top of those of its renewals.
+///
+/// - Failover: with jitter, a waiter's poll can miss the expiry more narrowly than on any steady
+///   network, which costs up to one round trip.
+fn record(lock: &Setup) -> Margins {
+    Margins { failover: only_if(!lock.jitter.is_zero(), lock.longest_trip() * 2), ..renewal(lock) }
+}
+
+/// The margins of a lock that lives as long as its connection (PostgreSQL). It has no lease, but a
+/// leader's periodic check of its connection is timed like a renewal.
+fn connection(lock: &Setup) -> Margins {
+    renewal(lock)
+}
+
+/// The margins that jitter adds to a renewal, in every protocol. Without jitter they are zero.
+///
+/// - The round trip before the fault may have been the fastest, so the lease began sooner.
+/// - A write that stops the renewals may be sent just before the next one is due.
+/// - In an outage, a lease that began sooner may expire just before the last retry.
+fn renewal(lock: &Setup) -> Margins {
+    if lock.jitter.is_zero() {
+        return Margins::default();
+    }
+    let stops_at_write = lock.clients[A].renewing == Renewing::UntilWrite;
+    let pause = lock.jitter * 2 + only_if(stops_at_write, lock.longest_trip() * 2);
+    Margins { pause, outage: pause + lock.renewal_timeout(), ..Margins::default() }
+}
+
+fn only_if(applies: bool, margin: Duration) -> Duration {
+    if applies { margin } else { Duration::ZERO }
+}

@@ -1,0 +1,78 @@
+//! How long a partitioned leader can keep working after its lock is free.
+
+use super::limit::{Limit, NoLimit};
+use super::margin::Margins;
+use super::tolerance::{Disruption, ToleranceSearch};
+use super::worst_case::{A, MICROSECOND};
+use crate::event::{Event, EventKind};
+use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageForm, Start, Target};
+use crate::setup::Setup;
+use crate::time::{Duration, Time};
+use crate::world::World;
+
+const PARTITION: Fault =
+    Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::Forever);
+
+/// Returns the longest time for which a partitioned leader keeps working after its lock is free. It is
+/// zero if the leader always steps down first. `lock` must have no faults.
+pub fn leader_overlap(lock: &Setup) -> Limit {
+    let search = injection_points(lock);
+    let mut worst = Limit {
+        duration: Ok(Duration::ZERO),
+        witness: lock.with_faults([PARTITION.starting(Start::on(A, Anchor::Work))]),
+    };
+    search.all_points(|world, at, run| {
+        let duration = overlap(world, at, lock, search.beyond_all_timers());
+        let limit =
+            Limit { duration, witness: run.with_faults([PARTITION.starting(Start::At(at))]) };
+        worst = std::cmp::max_by_key(limit, worst, Limit::rank);
+        true
+    });
+    worst
+}
+
+/// Returns whether the [`leader_overlap`] is at most the [`unavoidable_overlap`].
+pub fn steps_down_in_time(lock: &Setup) -> bool {
+    let (search, allowed) = (injection_points(lock), unavoidable_overlap(lock));
+    search.all_points(|world, at, _| {
+        overlap(world, at, lock, search.beyond_all_timers()).is_ok_and(|it| it <= allowed)
+    })
+}
+
+/// Returns the part of the [`leader_overlap`] that no lease rules out, because the client library checks
+/// its lease only periodically.
+pub fn unavoidable_overlap(lock: &Setup) -> Duration {
+    Margins::of(lock).step_down
+}
+
+/// To a leader, a partition is an outage in which requests hang. But here it is worst if the library
+/// just misses the expiry.
+fn injection_points(lock: &Setup) -> ToleranceSearch {
+    ToleranceSearch::new(lock, Disruption::Outage(OutageForm::Hang)).delayed(MICROSECOND * 2)
+}
+
+/// Returns the overlap after a partition at `at`. A leader that works for `endless` never steps down.
+fn overlap(world: &World, at: Time, lock: &Setup, endless: Duration) -> Result<Duration, NoLimit> {
+    let (mut world, mut events) = (world.clone(), Vec::<Event>::new());
+    let profile = lock.profile();
+    world.inject(at, PARTITION, &mut events);
+    let mut freed = None;
+    while world.now() < at + endless && world.step(&mut events) {
+        for event in events.drain(..) {
+            let is_own = event.client() == Some(A);
+            match event.kind {
+                EventKind::Ended { client: A, .. } => freed = freed.or(Some(event.at)),
+                // A waiter could poll just then.
+                EventKind::PromiseOver if is_own && profile.is_timed_by_waiters() => {
+                    freed = freed.or(Some(event.at))
+                }
+                EventKind::GaveUp { .. } if is_own => {
+                    let since = |freed| event.at.since(freed).saturating_sub(profile.lock_delay());
+                    return Ok(freed.map_or(Duration::ZERO, since));
+                }
+                _ => {}
+            }
+        }
+    }
+    freed.map_or(Ok(Duration::ZERO), |_| Err(NoLimit::Unbounded))
+}

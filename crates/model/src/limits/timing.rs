@@ -1,0 +1,96 @@
+//! The limits that need no fault: of the work, of scheduler skew, and of a waiter's attempts.
+
+use super::limit::{Limit, NoLimit, bisect};
+use super::tolerance::{Disruption, ToleranceSearch};
+use super::worst_case::{A, B, first_event, slowest};
+use crate::event::{EventKind, GaveUp};
+use crate::outcome::Outcome;
+use crate::protocol::Protocol;
+use crate::setup::{ClientSetup, Renewing, Setup};
+use crate::time::{Duration, Time};
+use crate::workload::Workload;
+
+/// How many seeds are tried for the random waits of a waiter.
+const SEEDS: u32 = 8;
+
+/// A year, for a period or a lease that must not end during a run.
+const YEAR: Duration = Duration::from_secs(365 * 86_400);
+
+/// Returns the longest work during which a holder keeps its lock without any fault, in whole
+/// milliseconds. `lock` must have no faults.
+pub fn max_work(lock: &Setup) -> Limit {
+    let idle = ToleranceSearch::new(&lock.with_work(Duration::ZERO), Disruption::Pause);
+    if !idle.tolerates(Duration::ZERO) {
+        return idle.limit();
+    }
+    // The timers of a job only add steps to long work.
+    let workload = match lock.workload {
+        Workload::Cron { release, .. } => Workload::Cron { every: YEAR, release },
+        Workload::Update { .. } | Workload::Leader { .. } => lock.workload,
+    };
+    let lasts = |work| {
+        ToleranceSearch::new(&Setup { workload, ..lock.with_work(work) }, Disruption::Pause)
+            .tolerates(Duration::ZERO)
+    };
+    // A holder that gets through three leases gets through any number of them.
+    let endless = lock.profile().finite_lease() * 3;
+    if lasts(endless) {
+        let witness = lock.with_work(endless.max(lock.longest_work()));
+        return Limit { duration: Err(NoLimit::Unbounded), witness };
+    }
+    let work = bisect(endless, lasts);
+    Limit { duration: Ok(work), witness: lock.with_work(work) }
+}
+
+/// Returns the run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
+/// time, because a job is only protected by its work while that lasts.
+pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
+    let pair = lock.with_first_clients(2).with_work(Duration::ZERO);
+    pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
+}
+
+/// Returns whether a scheduled job runs only once per period, although the timers are `skew` apart.
+pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
+    // Later than a period, a timer would meet the lock of the next job.
+    let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
+    let outcome = Outcome::of(with_skew(lock, skew));
+    outcome.duplicates + outcome.deduplicated == 0 && (has_key_per_period(lock) || is_same_period)
+}
+
+fn has_key_per_period(lock: &Setup) -> bool {
+    matches!(lock.profile().protocol, Protocol::Keys(rules) if rules.is_once_per_period)
+}
+
+/// Returns the largest scheduler skew with which a job still runs only once, in whole milliseconds.
+pub fn skew_tolerance(lock: &Setup) -> Limit {
+    let released = lock.workload.hold() + lock.longest_trip() * 8 + Duration::from_millis(100);
+    if has_key_per_period(lock) && runs_once(lock, released) {
+        let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
+        return Limit { duration: Err(NoLimit::Unbounded), witness };
+    }
+    let skew = bisect(released, |skew| runs_once(lock, skew));
+    Limit { duration: Ok(skew), witness: with_skew(lock, skew) }
+}
+
+/// Returns whether the minimum hold of a scheduled job has ended when the next job is due.
+pub fn hold_ends_in_period(lock: &Setup) -> bool {
+    lock.workload.hold().is_zero()
+        || Outcome::of(with_skew(&slowest(lock), Duration::ZERO)).missed == 0
+}
+
+/// Returns how long a waiter with a limited number of attempts tries to acquire the lock, at the least.
+pub fn acquire_timeout(lock: &Setup) -> Limit {
+    let endless = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
+    let Protocol::Keys(rules) = lock.profile().protocol else { return endless };
+    let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }
+        .map_clients(|_, it| ClientSetup { work: YEAR, renewing: Renewing::Never, ..it });
+    let gives_up = |kind| kind == EventKind::GaveUp { why: GaveUp::OutOfTries };
+    let wait =
+        |seed| Some(first_event(Setup { seed, ..busy }, gives_up)?.since(lock.clients[B].start));
+    // Over many attempts, the random waits even out.
+    let seeds = rules.polling.tries.map_or(0, |tries| if tries > 100 { 1 } else { SEEDS });
+    (0..seeds).filter_map(wait).min().map_or(endless, |timeout| Limit {
+        duration: Ok(timeout),
+        witness: lock.with_work(timeout + rules.polling.retry * 4),
+    })
+}

@@ -1,0 +1,262 @@
+//! The longest pause, and the longest outage, during which a holder always keeps the lock.
+//!
+//! A fault is worst if it begins right before the holder would have done something, so it is injected
+//! before each of the holder's steps.
+
+mod monitor;
+mod runs;
+
+use monitor::LeaseMonitor;
+
+use super::limit::{Limit, NoLimit, bisect};
+use super::margin::Margins;
+use super::worst_case::{A, MICROSECOND};
+use crate::fault::{Anchor, Fault, OutageForm, Start};
+use crate::node::Node;
+use crate::protocol::{Protocol, ReleaseMode};
+use crate::setup::Setup;
+use crate::time::{Duration, Time};
+use crate::trace::Trace;
+use crate::world::World;
+
+/// How many injection points are tried in a run. Only a holder that renews very often has more steps,
+/// and those repeat.
+const MAX_INJECTION_POINTS: u64 = 400;
+
+/// Returns the longest process pause during which a holder always keeps the lock, in whole
+/// milliseconds. `lock` must have no faults.
+pub fn pause_tolerance(lock: &Setup) -> Limit {
+    ToleranceSearch::new(lock, Disruption::Pause).limit()
+}
+
+/// Returns the longest outage of one form during which a holder always keeps the lock, in whole
+/// milliseconds. `lock` must have no faults.
+pub fn outage_tolerance(lock: &Setup, form: OutageForm) -> Limit {
+    if form == OutageForm::Forget {
+        // The lock is gone when the servers stop, however soon they are back.
+        let restart = form.lasting(Duration::from_millis(100)).starting(Start::on(A, Anchor::Work));
+        let witness = lock.with_faults([lock.with_restart_delay(restart)]);
+        return Limit { duration: Err(NoLimit::Impossible), witness };
+    }
+    if waiters_delete_any_key(lock) {
+        return Limit { duration: Err(NoLimit::Unknown), witness: *lock };
+    }
+    ToleranceSearch::new(lock, Disruption::Outage(form)).limit()
+}
+
+/// A waiter cleans up after an attempt without a reply. If it deletes any key, the result of an outage
+/// depends on the timing of the waiters, which the runs of a holder leave out.
+fn waiters_delete_any_key(lock: &Setup) -> bool {
+    let profile = lock.profile();
+    matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
+        && profile.has_values
+        && !lock.library.keys().skips_cleanup
+}
+
+/// A fault that a holder has to tolerate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Disruption {
+    /// The holder's process is paused.
+    Pause,
+    /// The lock service is unavailable.
+    Outage(OutageForm),
+}
+
+impl Disruption {
+    fn lasting(self, duration: Duration) -> Fault {
+        match self {
+            Disruption::Pause => Fault::pause(A, duration),
+            Disruption::Outage(form) => form.lasting(duration),
+        }
+    }
+
+    fn is_outage(self) -> bool {
+        self != Disruption::Pause
+    }
+}
+
+/// A disruption with its start and its run, but without a duration yet.
+#[derive(Clone, Copy, Debug)]
+pub struct Injection {
+    /// The run without faults. Its holder is client A.
+    pub run: Setup,
+    /// What happens to the holder.
+    pub disruption: Disruption,
+    /// When it begins.
+    pub start: Start,
+}
+
+impl Injection {
+    /// Returns the run in which the disruption lasts for `duration`. With zero, it has no fault.
+    pub fn lasting(&self, duration: Duration) -> Setup {
+        let fault = self.disruption.lasting(duration).starting(self.start);
+        if duration.is_zero() { self.run } else { self.run.with_faults([fault]) }
+    }
+}
+
+/// The result of bisecting at every injection point.
+struct WorstCase {
+    duration: Result<Duration, NoLimit>,
+    injection: Injection,
+}
+
+/// A search for the moment at which a disruption is worst for the holder of a lock.
+#[derive(Debug)]
+pub struct ToleranceSearch {
+    /// The runs without faults into which the disruption is injected. There is at least one.
+    runs: Vec<Setup>,
+    /// Added to every disruption; see [`Margins`].
+    margin: Duration,
+    disruption: Disruption,
+    /// The seed of the lock, which the runs may have replaced.
+    seed: u32,
+}
+
+impl ToleranceSearch {
+    /// Prepares the search. `lock` must have no faults.
+    pub fn new(lock: &Setup, disruption: Disruption) -> ToleranceSearch {
+        let margins = Margins::of(lock);
+        ToleranceSearch {
+            runs: runs::of_holder(lock, disruption.is_outage()),
+            margin: if disruption.is_outage() { margins.outage } else { margins.pause },
+            disruption,
+            seed: lock.seed,
+        }
+    }
+
+    /// Returns the search in which all clients start `delay` later against the ticks of the service.
+    pub(super) fn delayed(mut self, delay: Duration) -> ToleranceSearch {
+        self.runs.iter_mut().for_each(|run| *run = run.delayed(delay));
+        self
+    }
+
+    /// Returns whether the holder always keeps the lock during a disruption of exactly this duration.
+    /// That is much faster than computing the [`limit`](Self::limit).
+    pub fn tolerates(&self, duration: Duration) -> bool {
+        runs::with_shared_lock(&self.runs[0]).is_none()
+            && self.all_points(|world, at, _| self.keeps_lock(world, at, duration))
+    }
+
+    /// Returns the moment at which the disruption is worst.
+    pub fn worst_injection(&self) -> Injection {
+        self.worst_case().injection
+    }
+
+    /// Returns the longest disruption during which the holder always keeps the lock.
+    pub fn limit(&self) -> Limit {
+        let WorstCase { duration, injection } = self.worst_case();
+        let witness = match duration {
+            Ok(duration) => injection.lasting(duration),
+            Err(NoLimit::Impossible | NoLimit::Unknown) => injection.run,
+            Err(NoLimit::Unbounded) => Injection { start: Start::on(A, Anchor::Work), ..injection }
+                .lasting(self.beyond_all_timers()),
+        };
+        // The seed of the worst case belongs in a witness only if it changes what happens.
+        let own = Setup { seed: self.seed, ..witness };
+        let is_same = own == witness || Trace::of(own).events == Trace::of(witness).events;
+        Limit { duration, witness: if is_same { own } else { witness } }
+    }
+
+    fn worst_case(&self) -> WorstCase {
+        let injection =
+            |run, at| Injection { run, disruption: self.disruption, start: Start::At(at) };
+        let impossible = |injection| WorstCase { duration: Err(NoLimit::Impossible), injection };
+        if let Some(run) = runs::with_shared_lock(&self.runs[0]) {
+            return impossible(injection(run, Time::ZERO));
+        }
+        let mut longest = self.beyond_all_timers();
+        let mut worst = injection(self.runs[0], Time::ZERO);
+        for run in &self.runs {
+            let is_healthy = self.all_points_of(run, |world, at| {
+                if !self.keeps_lock(world, at, longest) {
+                    longest = bisect(longest, |duration| self.keeps_lock(world, at, duration));
+                    worst = injection(*run, at);
+                }
+                !longest.is_zero() || self.keeps_lock(world, at, longest)
+            });
+            if !is_healthy {
+                return impossible(Injection { run: *run, ..worst });
+            }
+        }
+        let is_bounded = longest < self.beyond_all_timers();
+        WorstCase {
+            duration: if is_bounded { Ok(longest) } else { Err(NoLimit::Unbounded) },
+            injection: worst,
+        }
+    }
+
+    /// Returns a duration so long that a holder that tolerates it tolerates any. The last minute covers
+    /// the ticks of a service.
+    pub(super) fn beyond_all_timers(&self) -> Duration {
+        let (run, profile) = (&self.runs[0], self.runs[0].profile());
+        let silence = match profile.protocol {
+            Protocol::Sessions(rules) => rules.given_up.more,
+            Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
+        };
+        silence
+            + profile.finite_lease() * 2
+            + run.deadline.unwrap_or_default()
+            + Duration::from_secs(60)
+    }
+
+    /// Visits every injection point of every run, until a visit returns false.
+    pub(super) fn all_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
+        self.runs.iter().all(|run| self.all_points_of(run, |world, at| visit(world, at, run)))
+    }
+
+    /// Visits `run` before each of the holder's steps. Returns whether all visits returned true, and
+    /// the holder kept the lock without a fault.
+    fn all_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
+        // In the middle of long work, each renewal is like the first ones.
+        let (holder, lease) = (run.clients[A], run.granted_lease());
+        let steady = holder.start + lease * u64::from(run.clients.count())
+            ..holder.start + holder.work - lease;
+        let mut world = World::new(runs::without_waiter(run));
+        let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
+        // The more renewals a lease has, the longer each visit takes, and the more of them are alike.
+        let lease = run.profile().finite_lease();
+        let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
+        let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
+        let (mut visits, is_pause) = (0, self.disruption == Disruption::Pause);
+        while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
+            let is_point = at > world.now()
+                && !steady.contains(&at)
+                && visits < max_visits
+                && (monitor.has_lock || is_pause)
+                && world.may_concern(|node| node == Node::Client(A));
+            // Also pause 1 µs earlier: a client that is still working may see the lease loss and abort.
+            let earlier = world
+                .is_working(A)
+                .then(|| at - MICROSECOND)
+                .filter(|it| *it > world.now() && is_pause);
+            if is_point && ![at].into_iter().chain(earlier).all(|at| visit(&world, at)) {
+                return false;
+            }
+            visits += u64::from(is_point);
+            // A leader's work has no end to reach.
+            if visits == max_visits && run.workload.kind().is_leader() && monitor.renewals > 1 {
+                break;
+            }
+            world.step(&mut monitor);
+        }
+        // A leader never releases, and very long work may outlast the run.
+        monitor.is_kept.unwrap_or(monitor.has_lock)
+    }
+
+    fn keeps_lock(&self, world: &World, at: Time, duration: Duration) -> bool {
+        let duration = duration + self.margin;
+        if duration.is_zero() {
+            return true;
+        }
+        let mut world = world.clone();
+        let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
+        world.inject(at, self.disruption.lasting(duration), &mut monitor);
+        // The first reply after the fault can be a stale one. With the second, the holder has recovered.
+        while monitor.is_kept.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
+            if world.now() < at + duration {
+                monitor.renewals = 0;
+            }
+        }
+        monitor.is_kept.unwrap_or_else(|| monitor.renewals >= 2 || world.now() >= at + duration)
+    }
+}

@@ -1,0 +1,139 @@
+//! The runs without faults that cover every situation of a holder, which is always client A.
+
+use crate::event::{Event, EventKind};
+use crate::fault::Fault;
+use crate::limits::worst_case::{A, B, MICROSECOND, aligned, slowest, with_shared_connection};
+use crate::protocol::{Protocol, ReleaseMode};
+use crate::random::SLOWEST_SEED;
+use crate::setup::{ClientSetup, Renewing, Setup, Vigilance};
+use crate::time::{Duration, Time};
+use crate::world::World;
+
+/// Returns the runs with each behavior that a client of `lock` has, first and last in the queue, and
+/// at the worst offsets from the service's ticks.
+pub fn of_holder(lock: &Setup, is_outage: bool) -> Vec<Setup> {
+    let (mut run, profile) = (slowest(lock), lock.profile());
+    let is_leader = run.workload.kind().is_leader();
+    // Neither fault touches the storage, so a leader's many writes would only add steps.
+    if is_leader {
+        run = run.with_work(profile.finite_lease());
+    }
+    // A check can meet any lapse of the lease: a leader has many, and jitter can move a single one.
+    if (is_leader || !lock.jitter.is_zero()) && run.clients[A].checks_lease {
+        run = run.map_clients(|_, it| ClientSetup { vigilance: Vigilance::Clock, ..it });
+    }
+    let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
+    // The only random wait of a holder is the one before it reconnects its session.
+    if profile.is_random && has_queue {
+        run.seed = SLOWEST_SEED;
+    }
+    let behaviors = [run].into_iter().chain(with_a_like_b(&run));
+    let tenures = behaviors.flat_map(|run| hold_as_work(&run).into_iter().chain([run]));
+    let may_wait = has_queue && is_outage;
+    let tenures =
+        tenures.flat_map(|run| [run].into_iter().chain(wait_as_work(&run).filter(|_| may_wait)));
+    let places = tenures.flat_map(|run| places_in_queue(run, has_queue));
+    let mut runs: Vec<Setup> = places.flat_map(|run| worst_offsets(run, is_outage)).collect();
+    runs.dedup();
+    runs
+}
+
+/// Returns the run in which A behaves like the other clients, unless it already does.
+fn with_a_like_b(run: &Setup) -> Option<Setup> {
+    let like_b = run.map_clients(|id, own| match id {
+        A => ClientSetup { start: own.start, ..run.clients[B] },
+        _ => own,
+    });
+    (like_b != *run).then(|| match like_b.has_renewals() {
+        true => like_b,
+        false => Setup { interval: None, deadline: None, ..like_b },
+    })
+}
+
+fn all_renew_until_release(run: &Setup) -> bool {
+    run.clients.iter().all(|client| client.renewing == Renewing::Always)
+}
+
+/// Returns the run with longer work in place of its minimum hold, if both are renewed alike.
+fn hold_as_work(run: &Setup) -> Option<Setup> {
+    let hold = run.workload.hold();
+    (all_renew_until_release(run) && !run.profile().keeps_hold() && !hold.is_zero()).then(|| {
+        Setup { workload: run.workload.without_hold(), ..*run }
+            .map_clients(|_, it| ClientSetup { work: it.work + hold, ..it })
+    })
+}
+
+/// Returns the run with longer work in place of a wait. A waiter renews its session too, so it can
+/// acquire the lock just before a renewal is due. An outage then finds that much of its lease used up.
+fn wait_as_work(run: &Setup) -> Option<Setup> {
+    let work = run.clients[B].work;
+    let longer = |it: ClientSetup| ClientSetup { work: work + run.renewal_interval(), ..it };
+    (all_renew_until_release(run) && !run.workload.kind().repeats() && work < run.granted_lease())
+        .then(|| run.map_clients(|_, it| if it.work == work { longer(it) } else { it }))
+}
+
+/// Returns the run with A first, and the runs with A behind one or more of the others.
+fn places_in_queue(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
+    // A wait uses up a part of the session's lease, but no more than long work does. It also shifts a
+    // lease check against the renewals.
+    let workload = run.workload.kind();
+    let is_short = run.clients[B].work < run.granted_lease();
+    let matters = has_queue
+        && !workload.is_scheduled()
+        && (is_short || run.clients[A].checks_lease && !workload.is_leader());
+    let behind = (2..=run.clients.count()).filter(move |_| matters).map(move |count| {
+        run.with_first_clients(count)
+            .map_clients(|_, it| ClientSetup { start: Time::ZERO, ..it })
+            .with_start(A, Time::ZERO + MICROSECOND)
+    });
+    [run.with_first_clients(2)].into_iter().chain(behind)
+}
+
+/// Returns the run shifted so that the first, and then the last, lease of A expires just before a tick.
+fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
+    let profile = run.profile();
+    let first = run.clients[A].start + profile.finite_lease();
+    // In an outage it is the client's library that checks, and it counts from the reply.
+    let transit = run.latency * if is_outage { 2 } else { 1 };
+    let last = (run.has_renewals() && !profile.cycle.is_zero()).then(|| last_expiry(&run));
+    [first, last.flatten().unwrap_or(first)]
+        .map(|expiry| aligned(run, expiry.since(Time::ZERO) + transit + MICROSECOND))
+}
+
+/// Returns when the lease of A's last renewal expires.
+fn last_expiry(run: &Setup) -> Option<Time> {
+    // A holder that retries has lost its lock, and a leader may do that for hours.
+    let (mut world, mut events) = (World::new(without_waiter(run)), Vec::new());
+    let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::StartedOver;
+    let mut seen = 0;
+    while world.step(&mut events) && !events[seen..].iter().any(retries) {
+        seen = events.len();
+    }
+    events.iter().rev().find_map(|event| match event.kind {
+        EventKind::Extended { until } if event.client() == Some(A) => Some(until),
+        _ => None,
+    })
+}
+
+/// Removes B if it comes after the holder: it polls all the time, but cannot change when A's lease expires.
+pub fn without_waiter(run: &Setup) -> Setup {
+    let is_waiter = run.clients[A].start < run.clients[B].start;
+    if is_waiter { run.with_faults([Fault::crash(B)]) } else { *run }
+}
+
+/// Returns a run in which another client takes or releases the holder's lock, whatever its lease.
+pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
+    if run.profile().is_pooled() {
+        return Some(with_shared_connection(run));
+    }
+    is_released_by_predecessor(run)
+        .then(|| run.with_start(B, Time::ZERO).with_start(A, Time::ZERO + MICROSECOND))
+}
+
+/// Returns whether each holder releases only after its lease has expired, and so releases the lock of
+/// its successor.
+fn is_released_by_predecessor(run: &Setup) -> bool {
+    let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.keeps_hold);
+    let successor = run.granted_lease().max(run.workload.period().unwrap_or_default());
+    is_naive && !all_renew_until_release(run) && run.workload.hold() + run.latency * 2 > successor
+}

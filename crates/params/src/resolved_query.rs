@@ -1,0 +1,71 @@
+//! A query whose runs have been validated.
+
+use std::ops::Deref;
+
+use crate::resolved::Resolved;
+use crate::{Query, View};
+
+/// A [`Query`] together with its validated runs.
+///
+/// It dereferences to the query as it was entered, which keeps values that have no effect now, because
+/// they may have one after the reader's next choice.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ResolvedQuery {
+    entered: Query,
+    run: Resolved,
+    compared: Option<Resolved>,
+}
+
+impl Query {
+    /// Validates the query's run, and the run with which it is compared.
+    pub fn resolve(&self) -> ResolvedQuery {
+        let compared = self.other().map(|other| other.params.resolve());
+        ResolvedQuery { entered: *self, run: self.params.resolve(), compared }
+    }
+}
+
+impl ResolvedQuery {
+    /// Returns the run.
+    pub fn run(&self) -> &Resolved {
+        &self.run
+    }
+
+    /// Returns the second run of a comparison, or `None` if there is none or it equals the first.
+    pub fn compared(&self) -> Option<&Resolved> {
+        self.compared.as_ref()
+    }
+
+    /// Returns the result of changing the query, validated again.
+    #[must_use]
+    pub fn edit(&self, change: impl FnOnce(&mut Query)) -> ResolvedQuery {
+        let mut query = self.entered;
+        change(&mut query);
+        query.resolve()
+    }
+
+    /// Returns the query with the values that its runs use in place of those that were entered.
+    pub fn effective(&self) -> Query {
+        let compare = self.compared.map(|run| *run.params());
+        Query { params: *self.run.params(), view: View { compare, ..self.view } }
+    }
+}
+
+impl Deref for ResolvedQuery {
+    type Target = Query;
+
+    fn deref(&self) -> &Query {
+        &self.entered
+    }
+}
+
+impl From<Resolved> for ResolvedQuery {
+    fn from(run: Resolved) -> ResolvedQuery {
+        ResolvedQuery { entered: Query::from(*run.params()), run, compared: None }
+    }
+}
+
+impl Default for ResolvedQuery {
+    fn default() -> ResolvedQuery {
+        Resolved::default().into()
+    }
+}
