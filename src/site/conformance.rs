@@ -8,7 +8,7 @@ use locksim_analysis::table::{best_check, rows};
 use locksim_conformance::clients::Case;
 use locksim_conformance::{CellResult, LengthResult, Results, Tally};
 use locksim_model::{OutcomeClass, Policy, ServiceKind, WorkloadKind};
-use locksim_params::{Params, Query, Scenario};
+use locksim_params::{Keyword, Params, Query, Scenario};
 use locksim_view::text::{
     class_name, list, policy_name, program_name, scenario_name, service_name,
 };

@@ -2,7 +2,7 @@
 //! snippets.
 
 use askama::Template;
-use locksim_params::{Query, Subject};
+use locksim_params::{Keyword, Query, Subject};
 use locksim_view::diagram::embed::{Choices, File, Host, file, snippet};
 
 /// An address that stands for the reader's own.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use locksim_analysis::table::cells;
 use locksim_model::Policy;
-use locksim_params::{Params, Query, Quiz, Subject};
+use locksim_params::{Keyword, Params, Query, Quiz, Subject};
 use locksim_view::diagram::{Place, Scene, svg};
 
 use crate::app::{Figure, Prepared};

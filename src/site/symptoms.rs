@@ -7,8 +7,8 @@ use locksim_check::query::CheckQuery;
 use locksim_check::text::symptoms::{SymptomWords, symptom_words};
 use locksim_check::text::{Answer, risk_words};
 use locksim_conformance::clients::Case;
-use locksim_params::Query;
 use locksim_params::library::{Library, Message, SymptomId};
+use locksim_params::{Keyword, Query};
 use locksim_view::text::library::cause_name;
 use locksim_view::text::{Verdict, service_name, verdict};
 

@@ -2,7 +2,7 @@
 
 /** The keys of a link, as attributes. */
 export interface Keys {
-{%- for key in crate::link::KEYS %}
+{%- for key in locksim_params::KEYS %}
   /** {{ key.help }} */
   {{ key.name }}?: {% if let Kind::Choice(words) = key.kind -%}
   "{{ words.join("\" | \"") }}"
