@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use locksim_conformance::ClaimResult;
 use locksim_model::{ClientId, Event, EventKind, ServiceKind, SpanKind, Time, Trace};
-use locksim_params::{Params, Query};
+use locksim_params::{Keyword, Params, Query};
 use tokio::time::sleep;
 
 use crate::compare::compare;

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use locksim_conformance::{Difference, RunResult};
 use locksim_model::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
-use locksim_params::Params;
+use locksim_params::{Keyword, Params};
 use locksim_view::text::{actor_name, stored_name};
 
 use crate::lengths::{Length, lengths};

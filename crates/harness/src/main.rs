@@ -32,7 +32,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Parser, Subcommand};
 use locksim_analysis::Run;
 use locksim_conformance::{Results, Tally};
-use locksim_params::Query;
+use locksim_params::{Keyword, Query};
 use locksim_view::text;
 use run::Shared;
 use sandbox::Sandbox;

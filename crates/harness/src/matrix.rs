@@ -7,7 +7,7 @@ use anyhow::Result;
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use locksim_conformance::{CellResult, Difference, LengthResult, RunResult};
 use locksim_model::Trace;
-use locksim_params::Query;
+use locksim_params::{Keyword, Query};
 use locksim_view::text::stored_name;
 use tokio::sync::OnceCell;
 

@@ -40,8 +40,8 @@ impl Stamp {
 
     /// The same moment in the time of a run that began at `start`. What came before counts as its
     /// beginning.
-    pub fn in_run(self, start: Stamp) -> sim::Time {
-        sim::Time::from_micros(self.0.saturating_sub(start.0))
+    pub fn in_run(self, start: Stamp) -> locksim_model::Time {
+        locksim_model::Time::from_micros(self.0.saturating_sub(start.0))
     }
 }
 
@@ -51,13 +51,13 @@ pub async fn sleep_until(stamp: Stamp) {
 }
 
 /// A duration of the model as one of the real world.
-pub fn real(duration: sim::Duration) -> Duration {
+pub fn real(duration: locksim_model::Duration) -> Duration {
     Duration::from_micros(duration.as_micros())
 }
 
 /// A duration of the real world as one of the model.
-pub fn model(duration: Duration) -> sim::Duration {
-    sim::Duration::from_micros(duration.as_micros() as u64)
+pub fn model(duration: Duration) -> locksim_model::Duration {
+    locksim_model::Duration::from_micros(duration.as_micros() as u64)
 }
 
 #[cfg(test)]
@@ -73,7 +73,7 @@ mod tests {
 
     #[test]
     fn what_came_before_a_run_counts_as_its_beginning() {
-        assert_eq!(Stamp(5).in_run(Stamp(7)), sim::Time::ZERO);
-        assert_eq!(Stamp(9).in_run(Stamp(7)), sim::Time::from_micros(2));
+        assert_eq!(Stamp(5).in_run(Stamp(7)), locksim_model::Time::ZERO);
+        assert_eq!(Stamp(9).in_run(Stamp(7)), locksim_model::Time::from_micros(2));
     }
 }

@@ -18,6 +18,7 @@ use futures::stream::{self, StreamExt as _};
 use locksim_conformance::clients::{self, Case, Measurement, Prediction, REPEAT};
 use locksim_conformance::plan;
 use locksim_conformance::sources::Sources;
+use locksim_params::Keyword;
 use locksim_params::library::Library;
 use run::Trial;
 use tokio::sync::Semaphore;

@@ -138,7 +138,7 @@ fn environment(
     proxies: &[Proxy],
 ) -> Vec<(&'static str, String)> {
     let params = case.params();
-    let seconds = |length: sim::Duration| real(length).as_secs_f64().to_string();
+    let seconds = |length: locksim_model::Duration| real(length).as_secs_f64().to_string();
     let list =
         |all: Vec<SocketAddr>| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
     let servers = list(proxies.iter().map(Proxy::address).collect());

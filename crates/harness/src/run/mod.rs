@@ -166,7 +166,7 @@ impl Stage {
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
                 lease: real(params.lease),
                 work: real(job.work),
-                renew: job.renewing == sim::Renewing::Always,
+                renew: job.renewing == locksim_model::Renewing::Always,
                 check: job.checks_lease,
                 obey: params.abort_on_lease_loss,
                 mark: params.fence_reads,
@@ -191,7 +191,7 @@ impl Stage {
             });
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
-        let crashes = |fault: &Fault| matches!(fault.kind, sim::FaultKind::Restart);
+        let crashes = |fault: &Fault| matches!(fault.kind, locksim_model::FaultKind::Restart);
         let keep = matches!(params.profile().protocol, Protocol::Sessions(_))
             || !params.setup().faults.iter().any(crashes);
         let mut stage = Stage {

@@ -31,7 +31,7 @@ pub fn left_out(params: Params) -> Option<&'static str> {
         Some("again=on")
     } else if params.clock != ClockSetting::Step {
         Some("clock=slew")
-    } else if params.jitter != sim::Duration::ZERO {
+    } else if params.jitter != locksim_model::Duration::ZERO {
         Some("jitter")
     } else {
         None

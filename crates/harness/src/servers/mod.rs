@@ -15,7 +15,7 @@ use std::time::{Duration, SystemTime};
 use anyhow::{Context as _, Result, bail, ensure};
 use clock::Clock;
 use locksim_model::{ClientId, Fault, FaultKind, ServerId, ServiceKind};
-use locksim_params::{Params, Scenario};
+use locksim_params::{Keyword, Params, Scenario};
 use program::Package;
 pub use program::Program;
 use tokio::net::TcpStream;
