@@ -33,7 +33,7 @@ pub(super) fn outline() -> String {
 
 /// Returns a sample entry of the key `faults`. Its first word is the keyword of `kind`. The first two
 /// letters of that word, together with the target, must distinguish it from the other kinds.
-fn example(kind: FaultKind) -> &'static str {
+pub fn example(kind: FaultKind) -> &'static str {
     match kind {
         FaultKind::Pause => "pause:A:work~0.25:8",
         FaultKind::Crash => "crash:A:2",
