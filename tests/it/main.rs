@@ -1,17 +1,6 @@
-//! All integration tests, as one program. Each module of `src` has a folder here.
+//! Tests of the static site and of the architecture. Each crate has its own tests in `tests/it`.
 
-mod analysis;
 mod architecture;
-#[cfg(feature = "cli")]
-mod check;
-mod cli;
-mod conformance;
-mod course;
-mod library;
-mod link;
-mod picture;
-mod sim;
+
 #[cfg(feature = "ssr")]
 mod site;
-mod support;
-mod text;

@@ -1,11 +1,16 @@
 //! What the site says about the runs on real servers.
 
 use lock_simulator::site::{conformance, tried};
+use locksim_conformance::clients::Case;
 use locksim_conformance::{Difference, LengthResult, Results, RunResult};
 use locksim_params::Query;
 
 use super::{links, root};
-use crate::conformance::cases;
+
+fn cases() -> Vec<Case> {
+    let record = include_str!("../../../crates/conformance/clients.json");
+    serde_json::from_str(record).expect("the record is valid")
+}
 
 fn page(results: &Results) -> String {
     conformance(results, &[])

@@ -4,8 +4,9 @@ use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 use locksim_analysis::Run;
 use locksim_check::query::CheckQuery;
 use locksim_model::{Outcome, OutcomeClass};
-use locksim_params::Query;
 use locksim_params::library::{Library, SymptomId};
+use locksim_params::{Keyword, Query};
+use locksim_view::diagram::Scene;
 use locksim_view::text::log_text;
 
 fn outcome(query: &str) -> Outcome {
@@ -186,7 +187,7 @@ fn the_gallery_links_every_run_with_what_became_of_the_data() {
             (Run::of(Query::parse(text).0.params.settled()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
         let (said, _) = rest.split_once("</a>").expect(text);
-        assert!(said.ends_with(&crate::support::verdict_of(&run).title), "{said}");
+        assert!(said.ends_with(&Scene::new(run.params).verdict.title), "{said}");
     }
 }
 
@@ -213,7 +214,8 @@ fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
     assert!(SYMPTOMS.iter().map(|it| it.id).eq(SymptomId::ALL.iter().copied()));
     for symptom in SYMPTOMS {
         assert!(outcome(symptom.run).class() < OutcomeClass::Protected, "{}", symptom.run);
-        let (fix, check) = (symptom.fix(), crate::check::query(symptom.check));
+        let (fix, (check, notices)) = (symptom.fix(), CheckQuery::parse(symptom.check));
+        assert_eq!(notices, [], "{}", symptom.check);
         assert_eq!(check.lock, CheckQuery::of_run(&Query::parse(symptom.run).0.params).lock);
         assert_eq!(fix.warning.is_some(), symptom.risk.is_some(), "{}", symptom.check);
         assert!(fix.run.is_some() || fix.warning.is_some(), "{}", symptom.check);

@@ -1,0 +1,121 @@
+//! Counterfactual diagnosis: the causes of each violation.
+
+use locksim_analysis::diagnose;
+use locksim_analysis::diagnosis::{suspects, without};
+use locksim_model::{EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind};
+use locksim_params::Keyword;
+use locksim_test_support::{Played, any_setups, link, linked, run, sample, sweep};
+
+fn causes(link: &str) -> Vec<String> {
+    let trace = linked(link);
+    diagnose(&trace.params, &trace)
+        .causes()
+        .iter()
+        .map(|cause| cause.print(&trace.params))
+        .collect()
+}
+
+#[test]
+fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes() {
+    for Played { params, trace } in sample(any_setups()).take(sweep::inputs(1_000)).map(run) {
+        let Trace { events, outcome, .. } = trace;
+        let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
+        let died = |client| {
+            events.iter().any(|it| {
+                it.client() == Some(client)
+                    && matches!(it.kind, EventKind::Crashed | EventKind::Stopped { .. })
+            })
+        };
+        // A standby, and a client that skips a job, need no turn.
+        if params.workload == WorkloadKind::Update
+            && params.setup().client_ids().any(|client| !got(client) && !died(client))
+            || outcome.accepted == 0
+        {
+            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", link(&params));
+        }
+    }
+}
+
+#[test]
+fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
+    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
+        let (diagnosis, link) = (diagnose(&params, &run(params)), link(&params));
+        let stays = |harm: Property, causes: &[_]| {
+            harm.is_in(&Outcome::of(without(&params, causes).setup()))
+        };
+        for finding in &diagnosis.findings {
+            assert!(!stays(finding.harm, &finding.causes), "{link}");
+            assert!(!stays(finding.harm, &diagnosis.causes()), "{link}");
+            assert!(
+                matches!(finding.harm, Property::Stuck | Property::MissedJob)
+                    || !finding.victims.is_empty(),
+                "{link}"
+            );
+        }
+        let Some(worst) = diagnosis.findings.first() else {
+            assert!(diagnosis.class >= OutcomeClass::Incomplete, "{link}");
+            continue;
+        };
+        for index in 0..worst.causes.len() {
+            let fewer = [&worst.causes[..index], &worst.causes[index + 1..]].concat();
+            assert!(stays(worst.harm, &fewer), "{link}");
+        }
+        if worst.causes.len() > 1 {
+            assert!(suspects(&params).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
+        }
+    }
+}
+
+#[test]
+fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
+    for params in sample(any_setups()).take(sweep::inputs(10_000)) {
+        let outcome = Outcome::of(params.setup());
+        assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&params));
+    }
+}
+
+#[test]
+fn two_faults_that_are_each_enough_are_both_named() {
+    let link = "service=redis&scenario=custom&faults=pause:A:work:8,delay:A-storage:write:8";
+    assert_eq!(causes(link), ["delay:A-storage:write:8", "pause:A:work:8"]);
+}
+
+#[test]
+fn a_harmless_freeze_is_not_blamed_for_what_a_partition_did() {
+    let link =
+        "service=redis&renew=on&work=8&scenario=custom&faults=pause:A:1:0.1,cut:A-service:1.5:20";
+    assert_eq!(causes(link), ["cut:A-service:1.5:20"]);
+}
+
+#[test]
+fn each_harm_has_causes_of_its_own() {
+    let link = "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal";
+    assert_eq!(causes(link), ["work=12", "release=naive"]);
+    assert_eq!(causes("service=redis&scenario=overrun"), ["scenario=overrun"]);
+}
+
+#[test]
+fn without_all_suspects_every_usual_run_is_safe() {
+    for &service in ServiceKind::ALL {
+        let params =
+            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).params;
+        assert_eq!(
+            Outcome::of(without(&params, &suspects(&params)).setup()).class(),
+            OutcomeClass::Safe
+        );
+    }
+}
+
+#[test]
+fn a_fault_that_only_makes_a_run_longer_is_not_blamed() {
+    let mut diagnosed = 0;
+    for seed in 0..10 {
+        let link = format!(
+            "service=redis&workload=cron&every=5&starts=0,0.7&jitter=300&seed={seed}&scenario=custom&faults=crash:B:30m"
+        );
+        let causes = causes(&link);
+        assert!(!causes.contains(&"crash:B:30m".into()), "{link}");
+        diagnosed += usize::from(!causes.is_empty());
+    }
+    assert!(diagnosed >= 5, "only {diagnosed} of 10 runs have a violation with a cause");
+}

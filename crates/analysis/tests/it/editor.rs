@@ -1,0 +1,61 @@
+//! The faults of a run, changed by hand. The run is still possible after each change.
+
+use locksim_analysis::editor::{FaultTimes, Word, next_fault, reworded, sentence};
+use locksim_model::{ClientId, Node, ServerId, Time};
+use locksim_params::{Params, Query, faults};
+use locksim_test_support::query;
+
+fn times(link: &str) -> FaultTimes {
+    FaultTimes::of(query(link).params.settled())
+}
+
+/// The link of a run, as the page would print it.
+fn link(params: Params) -> String {
+    Query::from(params).print()
+}
+
+#[test]
+fn a_fault_that_does_not_come_to_pass_never_begins_and_can_be_taken_away() {
+    let times = times("scenario=custom&faults=crash:A:0.1,pause:A:write:8");
+    let begins: Vec<bool> = times.begun().map(|(_, begins)| begins.is_some()).collect();
+    assert_eq!(begins, [true, false]);
+    assert_eq!(link(times.without(1)), "scenario=custom&faults=crash:A:0.1");
+}
+
+#[test]
+fn nothing_is_added_to_a_full_list() {
+    let full = vec!["crash:A:1"; 16].join(",");
+    let times = times(&["scenario=custom&faults=", &full].concat());
+    assert_eq!(times.with(next_fault(&times)), None);
+}
+
+fn list(params: &Params) -> String {
+    faults::print(&params.faults)
+}
+
+#[test]
+fn a_fault_keeps_its_kind_when_it_moves_to_somebody_else_if_possible() {
+    let times = times("scenario=custom&faults=crash:A:2");
+    let to = |who| list(&reworded(&times, 0, Word::Who(who)));
+    assert_eq!(to(Node::Client(ClientId::B)), "crash:B:2");
+    assert_eq!(to(Node::Server(ServerId::FIRST)), "failover:service:2");
+}
+
+#[test]
+fn a_fault_that_never_begins_can_be_moved_to_a_time_at_which_it_does() {
+    let late = times("scenario=custom&faults=crash:A:100");
+    assert_eq!(sentence(&late, 0).and_then(|it| it.at), Some(Time::from_micros(100_000_000)));
+    let now = reworded(&late, 0, Word::At(Time::from_micros(100_000)));
+    assert_eq!(list(&now), "crash:A:0.1");
+}
+
+#[test]
+fn the_button_for_one_more_fault_never_adds_the_same_one_twice() {
+    let mut times = times("scenario=normal");
+    for _ in 0..3 {
+        let params = times.with(next_fault(&times)).expect("there is room");
+        times = FaultTimes::of(params.checked().expect("a run"));
+    }
+    let faults = faults::print(&times.params().as_custom().faults);
+    assert_eq!(faults, "pause:A:0.3:8,pause:B:6:4,pause:B:7:4");
+}

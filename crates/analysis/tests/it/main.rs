@@ -1,0 +1,7 @@
+//! Integration tests of the analysis.
+
+mod diagnosis;
+mod editor;
+mod explanation;
+mod moments;
+mod run;

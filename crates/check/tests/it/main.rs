@@ -1,0 +1,15 @@
+//! Integration tests of the checker and of the suggestion below a run.
+
+mod cases;
+mod diagram;
+mod failure_modes;
+mod form;
+mod libraries;
+mod next_step;
+mod properties;
+mod remedies;
+mod support;
+
+// Shared by path, because `locksim-test-support` must not depend on the view.
+#[path = "../../../view/tests/it/support/layout.rs"]
+mod layout;

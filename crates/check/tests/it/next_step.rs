@@ -1,0 +1,114 @@
+//! The suggestion below a run: its label, and the run that it leads to.
+
+use locksim_analysis::Run;
+use locksim_check::next_step::{Action, Benefit, FollowUp, NextStep, button, next_step};
+use locksim_params::{Keyword, Query};
+use locksim_test_support::{any_setups, link, linked, mixed_setups, sample, sweep};
+use locksim_view::diagram::Scene;
+use proptest::prelude::Strategy;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+
+#[test]
+fn a_button_that_promises_a_remedy_keeps_its_word() {
+    let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
+    let mut runner = TestRunner::new_with_rng(Config::default(), random);
+    let strategy = mixed_setups();
+    let mut saved = 0;
+    for _ in 0..sweep::inputs(2_000) {
+        let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
+        if let NextStep::Remedy(benefit, _, params) = next_step(&run) {
+            let cured = Run::of(params.checked().expect("it can be run"));
+            let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
+            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(&run.params));
+            assert!(
+                match benefit {
+                    Benefit::WaitLess =>
+                        after.idle < before.idle && after.class() >= before.class(),
+                    _ => after.class() > before.class() || after.missed < before.missed,
+                },
+                "{}",
+                link(&run.params)
+            );
+            saved += 1;
+        }
+    }
+    assert!(saved > sweep::hits(100), "{saved}");
+}
+
+#[test]
+fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
+    for run in sample(any_setups()).take(sweep::inputs(300)).map(Run::of) {
+        let sent = FollowUp::of(&Run::of(Query::parse(&link(&run.params)).0.params));
+        let json = serde_json::to_string(&sent).expect("it can be written");
+        assert_eq!(serde_json::from_str::<FollowUp>(&json).expect("it can be read"), sent);
+        if let (NextStep::Remedy(_, _, tried), Action::Show(shown)) = (next_step(&run), sent.action)
+        {
+            let shown = Run::of(Query::parse(&shown).0.params);
+            assert!(shown.trace.events == Run::of(tried).trace.events, "{}", link(&run.params));
+        }
+    }
+}
+
+#[test]
+fn fencing_is_recommended_exactly_where_it_would_have_helped() {
+    let advised =
+        |query| button(&next_step(&Run::of(linked(query).params))).how == "turn on fencing tokens";
+    for query in ["", "scenario=overrun&renew=off", "scenario=delay", "service=zookeeper&pause=20"]
+    {
+        assert!(advised(query), "{query}");
+    }
+    for query in
+        ["pause=5.1", "renew=off&scenario=normal&work=300", "latency=5000", "service=redis"]
+    {
+        assert!(!advised(query), "{query}");
+    }
+}
+
+#[test]
+fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
+    for query in [
+        "latency=5000",
+        "storage=fencing&pause=5.2",
+        "renew=off&work=6&clients=3",
+        "renew=off&work=300&lease=0.5&clients=5",
+    ] {
+        assert_ne!(
+            button(&next_step(&Run::of(linked(query).params))).how,
+            "turn on fencing tokens",
+            "{query}"
+        );
+    }
+}
+
+#[test]
+fn words_about_the_locks_in_production_name_what_they_rest_on() {
+    for (link, words) in [
+        (
+            "service=consul&workload=leader&scenario=outage&lease=15&pause=200",
+            "even after its own lease",
+        ),
+        (
+            "service=postgres&workload=cron&scenario=late&pool=transaction",
+            "stays until the pool closes",
+        ),
+        ("service=shedlock&scenario=failover", "replicate synchronously"),
+        (
+            "service=consul&workload=cron&scenario=crash&lease=60",
+            "The lock-delay held the lock back for 15 s.",
+        ),
+        ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
+        (
+            "service=consul&workload=leader&scenario=outage&lease=15&pause=400",
+            "too late to be safe",
+        ),
+        ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
+    ] {
+        let trace = linked(link);
+        let how = button(&next_step(&Run::of(trace.params))).how;
+        let verdict = Scene::new(trace.params).verdict;
+        let said = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
+        let all = format!("{} {said} {how}", trace.outcome.class().word());
+        assert!(all.contains(words), "{link}: {all}");
+    }
+}

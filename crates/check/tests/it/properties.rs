@@ -1,0 +1,340 @@
+//! What holds for the advice on any lock.
+
+use std::sync::LazyLock;
+
+use locksim_analysis::limits::covers;
+use locksim_analysis::search::{Search, SearchAnswer};
+use locksim_check::adviser::{Advice, Need, Reason, Verdict, advise};
+use locksim_check::query::{CheckQuery, Length};
+use locksim_check::text::Answer;
+use locksim_check::text::form::Input;
+use locksim_model::{
+    ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageForm, Outcome, Policy, Property,
+    Start, Time, Trace, WorkloadKind,
+};
+use locksim_params::{Bounds, Kinds, Params, Pool, Query, parse_seconds};
+use locksim_test_support::{B, run, seconds, sweep};
+use locksim_view::Resource;
+
+use crate::support::checks;
+
+/// Sixteen checks of each library and each bare service, or a sample of them.
+pub static ADVICE: LazyLock<Vec<Advice>> =
+    LazyLock::new(|| checks().take(sweep::inputs(19 * 16)).map(|it| advise(&it)).collect());
+
+/// Each check that has a proposal, with that proposal.
+fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
+    ADVICE.iter().filter_map(|it| Some((it, it.proposed?)))
+}
+
+/// Names all checks that break a rule, and not only the first.
+fn assert_all<T>(
+    cases: impl Iterator<Item = (&'static Advice, T)>,
+    holds: impl Fn(&Advice, T) -> bool,
+) {
+    let broken: Vec<String> = cases
+        .filter_map(|(advice, it)| (!holds(advice, it)).then(|| advice.query.print()))
+        .collect();
+    assert!(broken.is_empty(), "{broken:#?}");
+}
+
+#[test]
+fn the_sample_has_each_verdict_often() {
+    for verdict in Verdict::ALL {
+        assert!(
+            ADVICE.iter().filter(|it| it.verdict() == *verdict).count() >= sweep::hits(15).max(1),
+            "{verdict:?}"
+        );
+    }
+}
+
+#[test]
+fn a_check_and_its_proposal_are_read_as_they_are_printed() {
+    let all = ADVICE
+        .iter()
+        .flat_map(|it| [it.query].into_iter().chain(it.proposed).map(move |query| (it, query)));
+    assert_all(all, |_, query| CheckQuery::parse(&query.print()) == (query, Vec::new()));
+}
+
+#[test]
+fn the_proposal_is_kept_when_it_is_checked_again_and_has_the_same_limits() {
+    assert_all(proposals(), |advice, proposed| {
+        let again = advise(&proposed);
+        let same = |need| {
+            advice
+                .row(need)
+                .and_then(|it| it.proposed)
+                .is_none_or(|it| again.row(need).is_none_or(|row| row.now == it))
+        };
+        again.verdict() == Verdict::Keep && Need::ALL.iter().copied().all(same)
+    });
+}
+
+/// Returns the first acquisition of the lock at or after `since`.
+fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
+    let is_acquisition =
+        |it: &&Event| it.at >= since && matches!(it.kind, EventKind::Acquired { .. });
+    trace.events.iter().find(is_acquisition).and_then(|it| Some((it.client()?, it.at)))
+}
+
+/// Returns the requirements that a run of the model violates, without consulting the adviser or the
+/// limits. Each fault is injected at several points while the first client holds the lock.
+fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
+    let required = |length| query.length(length).filter(|it| !it.is_zero());
+    let mut protected = query.run().as_custom();
+    if let Some(skew) = required(Length::Skew) {
+        protected.starts = protected.starts.with(B, skew);
+    }
+    // A check at the storage would hide the loss of the lock.
+    let lock = Params { storage: Policy::Any, pool: Pool::Session, ..protected };
+    let is_exclusive =
+        |it: &Outcome| it.lost_updates + it.stepdowns == 0 && it.work_overlap.is_zero();
+    let is_safe = |it: &Outcome| is_exclusive(it) && it.duplicates == 0;
+
+    let baseline = run(lock);
+    let mut results = vec![("work and skew", is_safe(&baseline.outcome))];
+    let (holder, acquired) =
+        acquisition(&baseline, Time::ZERO).expect("a client acquires the lock");
+    let lease = lock.profile().finite_lease();
+    let tenure = if lock.workload == WorkloadKind::Leader { lease } else { lock.work };
+    for at in [1, 3, 5].map(|sixths| acquired + tenure * sixths / 6) {
+        let inject = |params: Params, fault: Fault| {
+            Trace::of(Params { faults: [fault.starting(Start::At(at))].into(), ..params }.setup())
+        };
+        if let Some(pause) = required(Length::Freeze) {
+            results.push(("pause", is_safe(&inject(lock, Fault::pause(holder, pause)).outcome)));
+        }
+        if let Some(outage) = required(Length::Outage) {
+            let trace = inject(lock, OutageForm::Hang.lasting(outage));
+            results.push(("outage", is_exclusive(&trace.outcome)));
+        }
+        if let Some(longest) = required(Length::Wait) {
+            let next = acquisition(&inject(lock, Fault::crash(holder)), at);
+            results
+                .push(("failover time", next.is_some_and(|(_, next)| next.since(at) <= longest)));
+        }
+        // The resource must stay safe even in a pause that outlasts the lease.
+        let outcome = || inject(protected, Fault::pause(holder, lease * 3)).outcome;
+        let is_protected = match query.guards() {
+            Resource::Work => true,
+            Resource::Effect if lock.workload.is_scheduled() => outcome().duplicates == 0,
+            Resource::Data if protected.storage == Policy::Idempotent => outcome().duplicates == 0,
+            Resource::Data | Resource::Effect => outcome().lost_updates == 0,
+        };
+        results.push(("protection", is_protected));
+    }
+    results.into_iter().filter(|(_, is_met)| !is_met).map(|(name, _)| name).collect()
+}
+
+#[test]
+fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
+    assert_all(proposals(), |advice, proposed| {
+        let mut findings =
+            advice.needs.iter().map(|it| it.proposed).chain(advice.guard.map(|it| it.proposed));
+        proposed.run().broken_rule().is_none() && findings.all(|it| it.is_some_and(|it| it.is_met))
+    });
+    let violations: Vec<_> = proposals()
+        .map(|(_, it)| (it.print(), violated_requirements(&it)))
+        .filter(|(_, violated)| !violated.is_empty())
+        .collect();
+    assert!(violations.is_empty(), "{violations:#?}");
+    assert!(proposals().count() >= sweep::hits(30).max(1));
+}
+
+#[test]
+fn the_listed_changes_are_all_changes_and_the_headline_fits_the_verdict() {
+    assert_all(proposals(), |advice, proposed| {
+        let mut changed = Query::from(advice.query.lock);
+        advice.changes().iter().for_each(|it| (it.key.set)(&mut changed, it.value(&proposed.lock)));
+        advice.query.with_settings(changed.params) == proposed
+            && (advice.reason == Reason::Holds) == (advice.verdict() == Verdict::Keep)
+    });
+}
+
+#[test]
+fn no_lease_is_shortened_unless_the_wait_demands_it() {
+    let shortened = proposals().filter(|(advice, it)| {
+        it.lock.lease < advice.query.lock.lease && it.lock.profile().has_lease()
+    });
+    assert_all(shortened, |advice, _| {
+        let patient = CheckQuery {
+            needs: advice.query.needs.with(Length::Wait, Some(seconds(48 * 3_600))),
+            ..advice.query
+        };
+        let lease = advice.query.lock.lease.finite();
+        lease.is_none_or(|own| advise(&patient).proposed.is_none_or(|it| it.lock.lease >= own))
+    });
+}
+
+#[test]
+fn work_that_outlasts_a_lease_without_renewal_always_fails() {
+    let outlasts = |it: &&Advice| {
+        let lock = it.query.run();
+        !lock.has_renewals()
+            && lock.work
+                > lock.profile().granted_lease
+                    * if lock.profile().lock_delay().is_zero() { 1 } else { 2 }
+    };
+    let cases: Vec<&Advice> = ADVICE.iter().filter(outlasts).collect();
+    assert!(cases.len() >= sweep::hits(15).max(1));
+    assert_all(cases.into_iter().map(|it| (it, ())), |advice, ()| {
+        advice.verdict() != Verdict::Keep && advice.row(Need::Work).is_some_and(|it| !it.now.is_met)
+    });
+}
+
+#[test]
+fn a_harder_need_never_gives_a_milder_verdict() {
+    let severity = |it: &Advice| Verdict::ALL.iter().position(|verdict| *verdict == it.verdict());
+    let harder = ADVICE.iter().flat_map(|it| {
+        Length::ALL.iter().filter(|length| it.query.asks(**length)).map(move |&length| (it, length))
+    });
+    assert_all(harder.step_by(2), |advice, length| {
+        let value = match (length, advice.query.length(length)) {
+            (Length::Wait, now) => now.unwrap_or(seconds(120)) / 2,
+            (_, now) => now.unwrap_or_default() * 5 / 4 + seconds(1),
+        };
+        let after = advise(&CheckQuery {
+            needs: advice.query.needs.with(length, Some(value)),
+            ..advice.query
+        });
+        // Settings that meet all needs get more margin only if the wait has room for it.
+        let has_lost_room = length == Length::Wait
+            && matches!(advice.reason, Reason::Tight(_))
+            && !after.has_margin;
+        severity(&after) >= severity(advice) || has_lost_room && advice.verdict() == Verdict::Change
+    });
+}
+
+#[test]
+fn a_conflict_has_a_way_out_and_each_leads_to_settings() {
+    assert_all(
+        ADVICE.iter().filter_map(|it| Some((it, it.conflict.as_ref()?))),
+        |advice, conflict| {
+            let leads_on = |query: &CheckQuery| {
+                advise(&CheckQuery::parse(&query.print()).0).verdict() != Verdict::Conflict
+            };
+            !conflict.ways_out.is_empty()
+                && conflict.ways_out.iter().all(|it| {
+                    leads_on(&it.query) && it.query.lock.storage == advice.query.lock.storage
+                })
+        },
+    );
+}
+
+#[test]
+fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
+    assert_all(proposals(), |advice, proposed| {
+        let answer = Answer::of(advice);
+        let lines = answer.steps.iter().flat_map(|it| {
+            it.code.iter().filter(|code| !code.old.is_empty()).flat_map(|code| &code.new)
+        });
+        let diff = lines.map(String::as_str).collect::<Vec<&str>>().join("\n");
+        let titles: String =
+            answer.steps.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
+        let program = answer.program.map(|it| it.text).unwrap_or_default();
+        let is_told = advice.changes().into_iter().all(|setting| {
+            let Some(length) = setting.value(&proposed.lock).length() else { return true };
+            let printed = Input::Setting(setting).value(&proposed);
+            let is_in_code =
+                setting.field.is_none() || diff.contains(&printed) && program.contains(&printed);
+            is_in_code
+                && [printed, locksim_view::text::exact(length)]
+                    .iter()
+                    .any(|it| titles.contains(&format!("to {it}")))
+        });
+        // A number in the table is rounded to its safe side, by less than a minute.
+        let listed =
+            advice.needs.iter().filter(|it| it.need != Need::Outage || it.now.demanded.is_some());
+        let is_in_table =
+            listed.filter_map(|row| Some((row, row.proposed?.limit))).all(|(row, limit)| {
+                let Some(exact) = limit.length.ok().filter(|it| !it.is_zero()) else { return true };
+                let cells = answer
+                    .rows
+                    .iter()
+                    .filter_map(|it| it.cells.last())
+                    .filter(|it| it.run == Query::from(limit.witness).print());
+                cells.filter_map(|it| parse_seconds(&it.text)).any(|shown| {
+                    let (low, high) =
+                        if row.need.is_harm() { (exact, shown) } else { (shown, exact) };
+                    low <= high && high < low + seconds(60)
+                })
+            });
+        is_told && is_in_table
+    });
+}
+
+#[test]
+fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
+    let failing = proposals().filter_map(|(it, _)| {
+        if let Reason::Fails(need) = it.reason { Some((it, need)) } else { None }
+    });
+    assert_all(
+        failing.filter(|(_, need)| {
+            matches!(need, Need::Outage | Need::Wait | Need::Cut | Need::Tries)
+        }),
+        |advice, need| {
+            let (answer, limit) =
+                (Answer::of(advice), advice.row(need).expect("it fails").now.limit);
+            let mut cells = answer
+                .rows
+                .iter()
+                .map(|it| &it.cells[0])
+                .filter(|it| it.run == Query::from(limit.witness).print());
+            limit.length.is_err()
+                || cells.any(|it| {
+                    [&answer.headline, &answer.why].iter().any(|text| text.contains(&it.text))
+                })
+        },
+    );
+}
+
+#[test]
+fn the_proposed_picture_has_the_same_fault_and_no_harm() {
+    let changed = ADVICE
+        .iter()
+        .filter(|it| matches!(it.reason, Reason::Fails(_)))
+        .filter_map(|it| Some((it, it.retrial?)));
+    assert_all(changed, |advice, retrial| {
+        let outcome = &run(retrial).outcome;
+        // A leader that is cut off has to step down.
+        let stays = outcome.stepdowns == 0 || advice.reason == Reason::Fails(Need::Cut);
+        retrial.setup().faults == advice.trial.setup().faults
+            && outcome.lost_updates + outcome.duplicates == 0
+            && stays
+    });
+}
+
+#[test]
+fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived() {
+    let is_short = |it: &CheckQuery| {
+        it.lock.profile().finite_lease() <= seconds(45) && it.run().work <= seconds(13)
+    };
+    let searched = std::cell::Cell::new(0);
+    assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
+        // Without the check at the storage, a lost lock shows. A transaction is also the lock's own connection.
+        let lock = Params { storage: Policy::Any, pool: Pool::Session, ..proposed.run() };
+        let starts =
+            proposed.length(Length::Skew).map_or(lock.starts, |skew| lock.starts.with(B, skew));
+        [
+            (Need::Freeze, &[FaultKind::Pause][..]),
+            (Need::Outage, &[FaultKind::Outage, FaultKind::Refuse]),
+        ]
+        .into_iter()
+        .all(|(need, kinds)| {
+            let limit =
+                advice.row(need).and_then(|it| it.proposed).expect("it was measured").limit.length;
+            let bounds = Bounds {
+                property: Property::worst(lock.workload),
+                max_faults: 1,
+                kinds: Kinds::of(kinds),
+            };
+            let found =
+                Search::new(&Params { starts, ..lock }, bounds).with_budget(200_000).finish();
+            searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
+            found.counterexample.is_none_or(|it| {
+                !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.length()))
+            })
+        })
+    });
+    assert!(searched.get() >= sweep::hits(100), "only {} searches were complete", searched.get());
+}

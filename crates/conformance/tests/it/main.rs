@@ -1,0 +1,3 @@
+//! Comparison of the model with the conformance record.
+
+mod clients;

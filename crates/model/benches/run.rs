@@ -1,0 +1,53 @@
+//! Simulation throughput: `cargo bench -p locksim-model --bench run`.
+
+use std::hint::black_box;
+
+use divan::Bencher;
+use divan::counter::ItemsCount;
+use locksim_model::{Judge, Outcome, ServiceKind, Trace, World};
+use locksim_params::{Params, ranges};
+
+fn main() {
+    divan::main();
+}
+
+/// What a search over many runs does: nothing of a run is kept but what came of it.
+fn judge(params: Params) -> Outcome {
+    let mut world = World::new(params.setup());
+    let mut judge = Judge::default();
+    while world.step(&mut judge) {}
+    judge.conclude(world.end())
+}
+
+fn each_run<T>(bencher: Bencher, run: impl Fn(Params) -> T + Sync) {
+    bencher.counter(ItemsCount::new(1_u32)).bench(|| run(black_box(Params::default())));
+}
+
+#[divan::bench]
+fn judged_without_events(bencher: Bencher) {
+    each_run(bencher, judge);
+}
+
+#[divan::bench]
+fn traced(bencher: Bencher) {
+    each_run(bencher, |params| Trace::of(params.setup()));
+}
+
+/// About the longest run that can be set up: five clients of Redlock poll seven servers as often
+/// as they may, until the run is cut short.
+#[divan::bench(sample_count = 10)]
+fn longest_judged_without_events(bencher: Bencher) {
+    let params = Params {
+        service: ServiceKind::Redlock,
+        lease: *ranges::LEASE.end(),
+        pause: *ranges::PAUSE.end(),
+        work: *ranges::WORK.end(),
+        clients: *ranges::CLIENTS.end(),
+        latency: *ranges::LATENCY.start(),
+        nodes: 7,
+        retry: *ranges::RETRY.start(),
+        ..Params::default()
+    };
+    let given = params.checked().expect("the setup is possible");
+    bencher.bench(|| judge(black_box(given)));
+}

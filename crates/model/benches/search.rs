@@ -1,0 +1,79 @@
+//! How fast searches are: `cargo bench --bench search`. The number of schedules decided in a second
+//! and that of steps taken in a second stand beside the times; below them is the same for the model
+//! checker stateright.
+
+#[path = "../tests/it/support/model_checker.rs"]
+mod model_checker;
+
+use std::hint::black_box;
+
+use divan::Bencher;
+use divan::counter::ItemsCount;
+use locksim_analysis::search::{Findings, Search};
+use locksim_params::{Bounds, Params, Query};
+use model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
+
+fn main() {
+    divan::main();
+}
+
+/// What is searched: a link, with the bounds. In some nothing goes wrong, so all is tried.
+const SEARCHES: [(&str, &str); 8] = [
+    ("", "overwritten:1"),
+    ("storage=fencing", "overwritten:1"),
+    ("storage=fencing", "lost-update:1"),
+    ("storage=fencing", "double:1"),
+    ("service=zookeeper&storage=fencing", "overwritten:1"),
+    ("service=redis&storage=conditional", "overwritten:1"),
+    ("service=redlock&storage=conditional", "overwritten:1"),
+    ("storage=fencing", "overwritten:2:pause.delay"),
+];
+
+fn parts((link, bounds): (&str, &str)) -> (Params, Bounds) {
+    let query = Query::parse(&["scenario=custom&", link].concat()).0;
+    (query.params.settled(), Bounds::read(bounds).expect("these are bounds"))
+}
+
+fn search(of: (&str, &str)) -> Findings {
+    let (params, bounds) = parts(of);
+    Search::new(&params, bounds).finish()
+}
+
+#[divan::bench(args = SEARCHES)]
+fn schedules(bencher: Bencher, of: (&str, &str)) {
+    let runs = search(of).runs;
+    bencher.counter(ItemsCount::new(runs)).bench(|| search(black_box(of)));
+}
+
+#[divan::bench(args = COMPARED)]
+fn states(bencher: Bencher, of: (&str, &str)) {
+    let states = search(of).states;
+    bencher.counter(ItemsCount::new(states)).bench(|| search(black_box(of)));
+}
+
+#[divan::bench(args = COMPARED)]
+fn states_of_stateright(bencher: Bencher, of: (&str, &str)) {
+    let states = check(of).states;
+    bencher.counter(ItemsCount::new(states)).bench(|| check(black_box(of)).goes_wrong);
+}
+
+/// Until one run is known that goes wrong, be it the smallest or not.
+#[divan::bench(args = GOES_WRONG)]
+fn first_counterexample(bencher: Bencher, of: (&str, &str)) {
+    bencher.bench(|| {
+        let (params, bounds) = parts(black_box(of));
+        let mut search = Search::new(&params, bounds);
+        while search.findings().counterexample.is_none() && search.advance(10) {}
+        search.findings().runs
+    });
+}
+
+#[divan::bench(args = GOES_WRONG)]
+fn first_counterexample_of_stateright(bencher: Bencher, of: (&str, &str)) {
+    bencher.bench(|| check(black_box(of)).goes_wrong);
+}
+
+fn check(of: (&str, &str)) -> Checked {
+    let (params, bounds) = parts(of);
+    Schedules::new(params, bounds).check()
+}

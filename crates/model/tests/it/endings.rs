@@ -1,0 +1,89 @@
+//! A run ends when nothing new can happen, and a scenario is only a short way to write a run.
+
+use locksim_model::{Duration, Ending, Fault, Outcome, OutcomeClass, Property, Start, Time, Trace};
+use locksim_params::{Params, Scenario, ranges};
+use locksim_test_support::{
+    A, B, acquired, any_setups, at, link, linked, run, sample, seconds, sweep,
+};
+
+/// Runs that come to an end by themselves. With jitter or a pool, every further period is another
+/// throw of the dice, so no run is long enough.
+fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
+    let is_steady = |it: &Params| it.jitter.is_zero() && !it.profile().is_pooled();
+    let runs = sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(it.setup())));
+    runs.filter(|(_, trace)| trace.outcome.ending != Ending::CutShort)
+}
+
+/// How a run ends with one more fault, which touches nothing. Jobs and leaders go on until then.
+fn with_idle_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
+    let custom = params.as_custom();
+    let fault = Fault::pause(A, Duration::ZERO).starting(Start::At(at.min(ranges::LATEST)));
+    let longer = Params { faults: custom.faults.with(fault)?, ..custom };
+    Some((longer, Outcome::of(longer.setup())))
+}
+
+#[test]
+fn running_on_after_the_end_shows_no_new_kind_of_harm() {
+    let mut wrong = Vec::new();
+    for (params, trace) in finished_runs().take(sweep::inputs(6_000)) {
+        let later = trace.end + trace.end.since(Time::ZERO) * 2 + seconds(100);
+        let Some((longer, after)) = with_idle_fault(&params, later) else { continue };
+        let harms = Property::ALL.iter().filter(|it| it.severity() < OutcomeClass::Incomplete);
+        let new = harms.filter(|it| it.is_in(&after) && !it.is_in(&trace.outcome));
+        wrong.extend(new.map(|harm| format!("{harm:?} {}", link(&longer))));
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_fault_that_touches_nothing_does_not_change_the_class() {
+    let mut wrong = Vec::new();
+    for (number, (params, trace)) in (0..).zip(finished_runs().take(sweep::inputs(6_000))) {
+        let start = Time::ZERO + trace.end.since(Time::ZERO) * (number % 16) / 8;
+        let Some((longer, after)) = with_idle_fault(&params, start) else { continue };
+        if after.class() != trace.outcome.class() {
+            wrong.push(format!(
+                "{:?} {:?} {}",
+                trace.outcome.class(),
+                after.class(),
+                link(&longer)
+            ));
+        }
+    }
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_scenario_and_the_link_of_its_custom_form_give_the_same_events() {
+    for params in
+        sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(2_000))
+    {
+        let custom = linked(&link(&params.as_custom()));
+        assert!(custom.events == run(params).events, "{}", link(&params));
+    }
+}
+
+#[test]
+fn timers_go_on_while_a_job_runs_so_one_that_outlasts_its_lock_meets_its_successor() {
+    let trace = linked("library=shedlock&every=1m&lease=5m&work=10m&scenario=normal");
+    assert_eq!(acquired(&trace, B).0, at(300_290));
+    assert_eq!(trace.outcome.ending, Ending::Complete);
+    assert!(trace.outcome.belief_overlap > seconds(299));
+}
+
+#[test]
+fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to_rest() {
+    for link in ["latency=1300", "jitter=1300", "service=consul&lease=15&interval=20"] {
+        let trace = linked(&format!("workload=leader&scenario=normal&{link}"));
+        assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{link}");
+    }
+}
+
+#[test]
+fn a_leader_goes_on_writing_in_the_scenario_of_a_partition() {
+    let scenario =
+        linked("service=zookeeper&lease=60&workload=leader&scenario=partition&pause=100");
+    let custom = "service=zookeeper&lease=60&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";
+    assert_eq!(scenario.events, linked(custom).events);
+    assert_eq!(scenario.outcome.class(), OutcomeClass::Corrupted);
+}

@@ -1,0 +1,159 @@
+//! Kubernetes, PostgreSQL, ShedLock and Consul. `worst_cases.rs` has their times.
+
+use locksim_model::OutcomeClass::{Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck};
+use locksim_model::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
+use locksim_params::presets::{Pick, Picker};
+use locksim_params::{Params, Query};
+use locksim_test_support::{
+    A, B, Played, acquired, any_setups, at, ended, ending, fates, has, link, linked, sample,
+    seconds, sweep,
+};
+
+use crate::support::when;
+
+fn elected(link: &str) -> Played {
+    linked(&format!("service=kubernetes&workload=leader&lease=15&{link}"))
+}
+
+fn advisory(link: &str) -> Played {
+    linked(&format!("service=postgres&{link}"))
+}
+
+fn scheduled(link: &str) -> Played {
+    linked(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{link}"))
+}
+
+#[test]
+fn a_leader_of_client_go_survives_12_frozen_seconds_and_after_30_writes_for_10_more() {
+    assert_eq!(ending(&elected("pause=12")), (Some(A), Safe));
+    let late = elected("pause=30");
+    let woke = when(&late, A, EventKind::Woke);
+    assert!(acquired(&late, B).0 < woke);
+    assert_eq!(when(&late, A, EventKind::GaveUp { why: GaveUp::Resigned }), woke + seconds(10));
+}
+
+#[test]
+fn a_leader_of_client_go_rides_out_an_outage_of_5_seconds_and_not_one_of_14() {
+    assert_eq!(ending(&elected("scenario=outage&pause=5")), (Some(A), Safe));
+    let long = elected("scenario=outage&pause=14");
+    assert_eq!(ending(&long), (Some(B), Interrupted));
+}
+
+#[test]
+fn a_release_that_trusts_its_cached_copy_clears_the_name_of_the_next_leader() {
+    let wipes = |more| {
+        let trace = elected(&format!(
+            "shutdown=release&scenario=custom&faults=pause:A:3:30,stop:A:30&{more}"
+        ));
+        has(&trace, |kind| kind == EventKind::Ended { client: B, why: Ended::Deleted { by: A } })
+    };
+    assert_eq!(["release=naive", "release=safe"].map(wipes), [true, false]);
+}
+
+#[test]
+fn consul_keeps_a_lock_of_15_seconds_through_a_freeze_of_20() {
+    assert_eq!(
+        ending(&linked("service=consul&workload=leader&lease=15&pause=20")),
+        (Some(A), Safe)
+    );
+}
+
+#[test]
+fn a_frozen_client_keeps_its_advisory_lock_for_a_day() {
+    let trace = advisory("pause=24h");
+    assert_eq!((fates(&trace), trace.outcome.class()), (vec![(A, true), (B, true)], Safe));
+}
+
+#[test]
+fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its_host() {
+    for (faults, free) in [
+        ("crash:A:0.3", 320),
+        ("crash:A:0.3,cut:A-service:0.3", 7_875_300),
+        ("crash:A:0.3,cut:A-service:0.3&keepalive=30", 30_300),
+    ] {
+        let trace = advisory(&format!("scenario=custom&faults={faults}"));
+        assert_eq!(
+            (ended(&trace, A, Ended::Disconnected), ending(&trace)),
+            (at(free), (Some(B), Safe))
+        );
+    }
+}
+
+#[test]
+fn after_the_end_of_its_session_only_a_transaction_stops_the_old_holder() {
+    for scenario in ["scenario=revoke", "scenario=failover"] {
+        let plain = advisory(scenario);
+        assert_eq!(plain.outcome.class(), Corrupted);
+        let checked = advisory(&format!("{scenario}&storage=transaction"));
+        assert_eq!(
+            (fates(&checked), checked.outcome.class()),
+            (vec![(A, false), (B, true)], Protected)
+        );
+    }
+}
+
+#[test]
+fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() {
+    let runs = |more: &'static str| {
+        (0..20).map(move |seed| {
+            advisory(&format!("scenario=normal&pool=transaction&seed={seed}&{more}"))
+        })
+    };
+    for class in [Corrupted, Stuck] {
+        assert!(runs("").any(|it| it.outcome.class() == class), "{class:?}");
+    }
+    assert!(runs("storage=transaction").all(|it| it.outcome.class() == Safe));
+}
+
+#[test]
+fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
+    for params in sample(any_setups()).take(sweep::inputs(2_000)) {
+        for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
+            let params = (Params { service, storage: Policy::Transaction, ..params }).settled();
+            assert_eq!(Outcome::of(params.setup()).lost_updates, 0, "{}", link(&params));
+        }
+    }
+}
+
+#[test]
+fn the_clock_of_the_database_mends_the_expiry_of_shedlock_but_not_a_late_timer() {
+    let skewed = scheduled("lease=2m&faults=jump:B:0:3m");
+    assert_eq!(skewed.outcome.class(), Duplicated);
+    let late = |more| scheduled(&format!("lease=5m&starts=0,3m&dbtime=on&{more}")).outcome.class();
+    assert_eq!(["", "hold=4m", "storage=idempotent"].map(late), [Duplicated, Safe, Protected]);
+}
+
+#[test]
+fn the_minimum_hold_of_shedlock_is_in_its_row_so_a_fast_clock_shortens_it_and_a_crash_does_not_prolong_it()
+ {
+    let held =
+        |faults| scheduled(&format!("lease=1h&hold=30&starts=0,2&faults={faults}")).outcome.class();
+    assert_eq!(["jump:B:0:3m", "crash:A:5"].map(held), [Duplicated, Safe]);
+}
+
+#[test]
+fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_reader() {
+    let with_service = |run: &Params, it| Picker::default().pick(run, Pick::Service(it));
+    for (before, service, after) in [
+        ("", ServiceKind::Kubernetes, "service=kubernetes&workload=leader&lease=15&pause=30"),
+        (
+            "",
+            ServiceKind::ShedLock,
+            "service=shedlock&workload=cron&scenario=late&lease=30&pause=2",
+        ),
+        ("lease=20", ServiceKind::Consul, "service=consul&lease=20&pause=60"),
+        (
+            "workload=cron&scenario=normal",
+            ServiceKind::Redis,
+            "service=redis&workload=cron&scenario=normal",
+        ),
+    ] {
+        assert_eq!(
+            Query::from(with_service(&Query::parse(before).0.params, service)).print(),
+            after
+        );
+    }
+    let tour =
+        ServiceKind::ALL.iter().rev().fold(Params::default(), |run, &it| with_service(&run, it));
+    assert_eq!(tour, Params::default());
+}

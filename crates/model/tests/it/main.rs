@@ -1,0 +1,32 @@
+//! Integration tests of the model. They write setups as query strings, and must not depend on the
+//! analysis, the view or the checker.
+
+mod again;
+mod bands;
+mod chubby;
+mod claims;
+mod clocks;
+mod concurrency;
+mod endings;
+mod everyday_locks;
+mod failover;
+mod holders;
+mod leaks;
+mod libraries;
+mod limits;
+mod messages;
+mod outages;
+mod outcomes;
+mod partitions;
+mod production;
+mod promises;
+mod properties;
+mod redlock;
+mod search;
+mod search_agrees;
+mod search_replays;
+mod search_stateright;
+mod services;
+mod storage;
+mod support;
+mod worst_cases;

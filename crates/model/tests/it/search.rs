@@ -1,0 +1,321 @@
+//! What searches find, and what they do not.
+
+use locksim_analysis::search::{Findings, Search, SearchProgress};
+use locksim_model::{Duration, Outcome, Policy, Property, ServiceKind};
+use locksim_params::{Bounds, Kinds, Params, Query, Renewal};
+use locksim_test_support::{bounds, seconds, sweep, with_tokens};
+
+use crate::support::services_and_policies;
+
+fn kinds(words: &str) -> Kinds {
+    Kinds::read(words, '.').expect("the test's kinds are kinds")
+}
+
+fn search(params: Params, bounds: Bounds) -> Findings {
+    let given = params.checked().expect("the test's setup is possible");
+    Search::new(&given, bounds).finish()
+}
+
+/// The same setup with fewer steps, so that a search through it is quick.
+fn quick(params: Params) -> Params {
+    let (lease, tick, retry) = (seconds(2), Duration::from_millis(500), seconds(1));
+    Params { work: Duration::ZERO, lease, tick, retry, nodes: 3, ..params }
+}
+
+fn linked(link: &str) -> Params {
+    let (query, notices) = Query::parse(link);
+    assert_eq!(notices, [], "{link}");
+    query.params
+}
+
+/// The outcome of the run that was found, when somebody opens its link.
+fn replayed(found: Params) -> Outcome {
+    let link = Query { params: found, ..Query::default() }.print();
+    Outcome::of(Query { params: linked(&link), ..Query::default() }.setup())
+}
+
+#[test]
+fn without_fencing_one_fault_is_enough_with_every_service() {
+    for service in ServiceKind::ALL.iter().copied() {
+        let params = Params { service, ..Params::default() };
+        // Without a lease no write is late, but an update is lost all the same.
+        let bounds =
+            bounds(if params.profile().has_lease() { "overwritten" } else { "lost-update" });
+        let found = search(params, bounds);
+        let run = found.counterexample.expect("there is such a run");
+        assert_eq!(run.faults.len(), 1, "{service:?}");
+        assert!(bounds.property.is_in(&replayed(run)), "{service:?}");
+    }
+}
+
+/// If a scenario with one fault goes wrong, a search for faults of that kind finds a bad run too.
+/// It does so whenever the other clients ask for the lock, and however long leases, messages and
+/// the fault are.
+#[test]
+fn a_search_finds_what_one_fault_of_a_scenario_does() {
+    const SERVICES: [&str; 7] = [
+        "service=etcd",
+        "service=zookeeper",
+        "service=chubby&lockdelay=4",
+        "service=redis&retry=2000",
+        "service=redlock&nodes=3&retry=2000",
+        "service=etcd&clients=3&renew=on",
+        "service=chubby&storage=fencing",
+    ];
+    const SCENARIOS: [(&str, &str); 7] = [
+        ("pause", "pause"),
+        ("check-pause", "pause"),
+        ("crash", "crash"),
+        ("delay", "delay"),
+        ("partition", "cut"),
+        ("clock-jump", "jump"),
+        ("failover", "failover"),
+    ];
+    const TIMES: [&str; 7] = [
+        "pause=5.2",
+        "starts=0,20&pause=30",
+        "lease=2&starts=0,10&pause=12",
+        "lease=2&latency=500&pause=10",
+        "lease=10&latency=3000&pause=30",
+        "lease=20&latency=5000&pause=75&jitter=1000",
+        "lease=2&starts=4,0,12&pause=15",
+    ];
+    let mut shown = 0;
+    for (service, (scenario, kind)) in
+        SERVICES.iter().flat_map(|service| SCENARIOS.map(|scenario| (service, scenario)))
+    {
+        // The search for a cut takes longer, since A goes on working meanwhile.
+        let times = TIMES.iter().take(if kind == "cut" { 4 } else { TIMES.len() });
+        for times in times {
+            let link = format!("{service}&scenario={scenario}&{times}");
+            let params = (linked(&link)).checked().expect("it is possible");
+            // With Redlock, some scenarios have more than one fault.
+            if params.setup().faults.len() > 1 {
+                continue;
+            }
+            let outcome = Outcome::of(params.setup());
+            for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+                let mut search = Search::new(
+                    &params,
+                    Bounds { property: bad, max_faults: 1, kinds: kinds(kind) },
+                );
+                while search.advance(100)
+                    && search.findings().counterexample.is_none()
+                    && search.findings().states < 400_000
+                {}
+                let found = search.findings();
+                assert!(found.counterexample.is_some(), "{link} {bad:?}: {found:?}");
+                shown += 1;
+            }
+        }
+    }
+    assert!(shown > 300, "{shown}");
+}
+
+#[test]
+fn with_fencing_no_late_write_overwrites_a_later_value() {
+    for &service in sweep::listed(with_tokens()) {
+        let fenced = Params { service, storage: Policy::Fencing, ..Params::default() };
+        assert_eq!(search(fenced, bounds("overwritten")).counterexample, None, "{service:?}");
+        let two = bounds("overwritten:2:pause.delay");
+        assert_eq!(search(quick(fenced), two).counterexample, None, "{service:?}");
+    }
+}
+
+#[test]
+fn with_fencing_an_update_can_be_lost_and_with_marked_reads_none() {
+    for &service in sweep::listed(with_tokens()) {
+        let fenced = Params { service, storage: Policy::Fencing, ..Params::default() };
+        let bounds = Bounds::default();
+        let run = search(fenced, bounds).counterexample.expect("there is such a run");
+        assert_eq!(run.faults.len(), 1, "{service:?}");
+        assert!(replayed(run).lost_updates > 0, "{service:?}");
+        let marked = Params { fence_reads: true, ..fenced };
+        assert_eq!(search(marked, bounds).counterexample, None, "{service:?}");
+        let two = Bounds { max_faults: 2, kinds: kinds("pause.delay"), ..bounds };
+        assert_eq!(search(quick(marked), two).counterexample, None, "{service:?}");
+    }
+}
+
+#[test]
+fn a_conditional_write_loses_no_update_with_any_service() {
+    for service in ServiceKind::ALL.iter().copied() {
+        let params = Params { service, storage: Policy::Conditional, ..Params::default() };
+        let bounds = Bounds::default();
+        assert_eq!(search(params, bounds).counterexample, None, "{service:?}");
+        let two = Bounds { max_faults: 2, kinds: kinds("pause.delay"), ..bounds };
+        assert_eq!(search(quick(params), two).counterexample, None, "{service:?}");
+    }
+}
+
+#[test]
+fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
+    for (cuts, jumps) in [("cut:A-redis4:0,cut:A-redis5:0", 1), ("cut:A-redis5:0", 2), ("", 3)] {
+        let base = linked(&format!("service=redlock&scenario=custom&faults={cuts}"));
+        let found = search(base, bounds("double:4:jump"));
+        let run = found.counterexample.expect("there is such a run");
+        let added = run.faults.len() - base.faults.len();
+        assert_eq!(added, jumps, "{cuts}");
+        assert!(!replayed(run).lease_overlap.is_zero(), "{cuts}");
+    }
+}
+
+#[test]
+fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
+    let cut = "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0";
+    let wanted = bounds("double:1:restart");
+    let run = search(linked(cut), wanted).counterexample.expect("there is such a run");
+    assert!(!replayed(run).lease_overlap.is_zero());
+    let delayed = linked(&[cut, "&restart=delayed"].concat());
+    assert_eq!(search(delayed, wanted).counterexample, None);
+}
+
+#[test]
+fn only_one_client_may_rely_on_the_lock_unless_a_server_forgets_or_a_clock_is_wrong() {
+    let wanted = bounds("double:1:pause.crash.delay.cut");
+    for params in services_and_policies() {
+        assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
+    }
+    for service in ServiceKind::ALL.iter().copied() {
+        let plain = Params { service, ..Params::default() };
+        for params in [
+            Params { renew: Renewal::On, ..plain },
+            Params { renew: Renewal::On, abort_on_lease_loss: true, ..plain },
+            Params { clients: 3, ..plain },
+        ] {
+            assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
+        }
+    }
+}
+
+#[test]
+fn no_service_loses_data_because_of_one_message() {
+    for service in ServiceKind::ALL.iter().copied() {
+        let params = Params { service, ..Params::default() }.checked().expect("a possible run");
+        for bad in ["double:1:lose", "overwritten:1:lose"] {
+            let found = Search::new(&params, bounds(bad)).finish();
+            assert!(found.runs > 10, "{service:?}: {}", found.runs);
+            assert_eq!(found.counterexample, None, "{service:?}, {bad}");
+        }
+    }
+}
+
+#[test]
+fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
+    for (service, kinds) in sweep::listed([
+        (ServiceKind::Etcd, "pause.delay.cut"),
+        (ServiceKind::ZooKeeper, "pause.delay.cut"),
+        (ServiceKind::Chubby, "pause.delay.cut"),
+        (ServiceKind::Redis, "pause.delay.cut"),
+        (ServiceKind::Redlock, "pause.delay"),
+    ]) {
+        let plain = quick(Params { service, ..Params::default() });
+        let renews = Params { renew: Renewal::On, abort_on_lease_loss: true, ..plain };
+        for (params, kinds) in [(plain, kinds), (renews, "pause.delay")] {
+            let wanted = bounds(&format!("double:2:{kinds}"));
+            assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
+        }
+    }
+}
+
+#[test]
+fn a_naive_release_lets_two_clients_rely_on_the_lock_at_once() {
+    let base = linked("service=redis&release=naive&clients=3&scenario=custom");
+    let run = search(base, bounds("double:1:pause")).counterexample.expect("there is such a run");
+    assert!(!replayed(run).lease_overlap.is_zero());
+}
+
+#[test]
+fn a_search_without_faults_tries_the_run_as_it_is() {
+    let found = search(Params::default(), bounds("overlap:0"));
+    assert_eq!((found.runs, found.counterexample), (1, None));
+    let bad = linked("scenario=custom&faults=pause:A:work:8");
+    assert_eq!(search(bad, bounds("overwritten:3")).counterexample, Some(bad));
+}
+
+#[test]
+fn a_search_leaves_out_the_faults_of_a_scenario_and_keeps_its_job() {
+    let found = search(linked("service=redis&scenario=overrun"), bounds("overwritten:0"));
+    let run = found.counterexample.expect("A works for longer than its lease");
+    let link = Query { params: run, ..Query::default() }.print();
+    assert_eq!(link, "service=redis&scenario=custom&job=works");
+    assert_eq!(search(linked("scenario=pause"), bounds("overwritten:0")).counterexample, None);
+}
+
+#[test]
+fn a_search_in_slices_finds_the_same_as_one_in_a_piece() {
+    let params = Params::default();
+    let whole = Search::new(&params, bounds("overwritten")).finish();
+    let mut search = Search::new(&params, bounds("overwritten"));
+    let mut last = 0.0;
+    while search.advance(100) {
+        let progress = search.progress();
+        assert!(progress.faults == 0 || (last..=1.0).contains(&progress.part), "{progress:?}");
+        last = progress.part;
+    }
+    assert_eq!(search.findings(), whole);
+    assert!(last > 0.9, "{last}");
+}
+
+#[test]
+fn progress_rises_all_the_way_and_is_not_far_ahead_of_the_work() {
+    let params = (linked("storage=fencing")).checked().expect("it is possible");
+    let all = Search::new(&params, bounds("overwritten:1")).finish().states;
+    let mut search = Search::new(&params, bounds("overwritten:1"));
+    let (mut last, mut at_a_third) = (0.0, None);
+    while search.advance(20) {
+        let SearchProgress { faults, part, .. } = search.progress();
+        assert!(faults == 0 || (last..=1.0).contains(&part), "{part} after {last}");
+        last = part;
+        if search.findings().states >= all / 3 {
+            at_a_third.get_or_insert(part);
+        }
+    }
+    let at_a_third = at_a_third.expect("it is told on the way");
+    assert!(at_a_third > 0.0 && at_a_third < 0.5, "{at_a_third}");
+    assert!(last > 0.8, "{last}");
+}
+
+#[test]
+fn bounds_are_written_as_they_are_read() {
+    for text in ["overwritten:1", "lost-update:4:pause.delay", "double:0:jump", "late:2:none"] {
+        assert_eq!(bounds(text).print(), text);
+    }
+    assert_eq!(bounds(""), Bounds::default());
+    assert_eq!(bounds("late").print(), "late:1");
+    for (text, named) in [
+        ("worse", "worse is not possible: it takes one of lost-update, overwritten, duplicate"),
+        ("late:5", "5 is not possible: it takes a number of faults from 0 to 4."),
+        (
+            "late:1:pause.rain",
+            "rain is no kind of fault: it takes some of \
+             pause.crash.delay.cut.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.forget.leak, or none.",
+        ),
+        ("late:1:pause.", "needs a value: it takes some of pause.crash"),
+        ("late:1:pause:2", "2 is one part too many."),
+    ] {
+        let said = Bounds::read(text).expect_err(text);
+        assert!(said.starts_with(named), "{said}");
+    }
+}
+
+#[test]
+fn a_search_adds_no_more_faults_than_a_run_can_have() {
+    for (own, most) in [(14, 2), (15, 1), (16, 0)] {
+        let list = vec!["pause:B:0:0.1"; own].join(",");
+        let link = format!("scenario=custom&storage=fencing&faults={list}");
+        let params = (linked(&link)).checked().expect("it is possible");
+        let wanted = bounds("late:4:delay");
+        let search = Search::new(&params, wanted);
+        assert_eq!(search.bounds().max_faults, most);
+    }
+}
+
+#[test]
+fn the_result_of_a_search_can_depend_on_the_seed() {
+    let link =
+        |seed| linked(&format!("scenario=normal&renew=off&latency=100&jitter=2000&seed={seed}"));
+    assert_eq!(search(link(3), bounds("late:1:crash")).counterexample, None);
+    let run = search(link(0), bounds("late:1:crash")).counterexample.expect("there is such a run");
+    assert_eq!(run.faults.len(), 0);
+}

@@ -1,0 +1,8 @@
+//! Integration tests of the URL parameters, scenarios and library catalog.
+
+mod comparisons;
+mod library;
+mod presets;
+mod queries;
+mod scenarios;
+mod versions;

@@ -1,0 +1,101 @@
+//! Checks what links below `v1/` mean, since other pages rely on them.
+
+use std::fmt::Write as _;
+
+use locksim_model::Outcome;
+use locksim_params::{KEYS, Key, Keyword, Query};
+
+/// Links of every kind, as they may stand in pages that nobody will ever change.
+const LINKS: &[&str] = &[
+    "",
+    "service=zookeeper",
+    "service=redis&scenario=check-pause",
+    "service=redlock&scenario=clock-jump",
+    "service=chubby&scenario=partition&lockdelay=10",
+    "scenario=overrun&renew=on&obey=on",
+    "scenario=delay&storage=fencing&mark=on",
+    "scenario=crash&clients=3",
+    "service=redis&scenario=failover&token=incr&storage=fencing",
+    "service=redlock&scenario=failover&nodes=7&restart=delayed&retry=300",
+    "storage=conditional&pause=12&lease=7&work=2",
+    "service=redis&storage=value&release=naive&extend=naive&renew=on",
+    "service=chubby&storage=fencing&sequencer=checked",
+    "service=zookeeper&tick=3&lease=4&check=on",
+    "recheck=off&clients=3&starts=0,1,2",
+    "again=on&storage=fencing",
+    "service=redis&clock=slew&scenario=clock-jump",
+    "clock=slew&slew=83333&scenario=clock-jump&lease=30&work=29&renew=off",
+    "service=redis&scenario=custom&lag=500&faults=failover:service:work~0.1",
+    "fencing=on&latency=50&jitter=20&seed=7",
+    "scenario=custom&faults=pause:A:work~0.25:8,crash:B:2,delay:A-storage:write:3",
+    "scenario=custom&job=renews&pause=4&faults=cut:A-service:2:7,failover:service:1",
+    "service=redlock&scenario=custom&faults=jump:redis3:acquired:10,crash:redis1:4:2",
+    "service=redis&workload=cron&scenario=late&every=10m&lease=2h&hold=10&storage=idempotent",
+    "workload=leader&scenario=outage&lease=30&interval=5&deadline=2",
+    "service=redis&lease=none&scenario=stop&shutdown=keep&unlock=early",
+    "scenario=custom&faults=outage:service:7:14,hang:A:500ms:3,revoke:A:3,stop:B:6",
+    "t=3.5&theme=dark&controls=pause,service:locked,steps&quiz=holder~5",
+    "compare=storage:fencing",
+    "ask=lease",
+    "service=kubernetes&workload=leader&scenario=crash&lease=15&unlucky=on",
+    "service=postgres&pool=transaction&keepalive=30",
+    "service=shedlock&dbtime=on&storage=transaction",
+    "service=consul&lease=15&pause=60",
+    "service=redis&scenario=outage&down=forget&pause=1",
+    "scenario=custom&faults=refuse:service:7:14,forget:service:30:1,leak:A:0",
+    "present=on",
+    "scenario=check-pause&veil=on",
+    "exercise=7&service=redis&scenario=normal&impossible=on",
+    "library=client-go",
+    "library=shedlock",
+    "library=redisson",
+    "library=redis-py",
+    "library=node-redlock",
+    "library=redsync",
+    "library=laravel",
+    "library=curator",
+    "library=etcd",
+    "library=patroni",
+    "library=curator&maxsession=60&pause=50",
+    "library=laravel&scenario=late&once=on",
+    "service=redlock&nodes=1&tries=3",
+];
+
+/// What a link means: each key that is not at its default, and how the run ends. For the empty
+/// link, all keys.
+fn meaning(link: &str) -> String {
+    let (query, notices) = Query::parse(link);
+    assert!(notices.is_empty(), "{link}: {notices:?}");
+    let mut text = format!("?{link}\n");
+    let told = |key: &&&Key| link.is_empty() || (key.get)(&query) != key.default();
+    for key in KEYS.iter().filter(told) {
+        let value = key.kind.print((key.get)(&query));
+        writeln!(text, "  {} = {value}", key.name).expect("a string takes everything");
+    }
+    let compared = query.other().map(|other| other.print()).unwrap_or_default();
+    writeln!(text, "  compare = {compared}").expect("a string takes everything");
+    let outcome = Outcome::of(query.params.settled().setup());
+    let ended = outcome.class().word();
+    let stored = outcome.stored.map(|client| client.to_string()).unwrap_or_default();
+    writeln!(text, "  ends {ended}, stored {stored}").expect("a string takes everything");
+    text
+}
+
+/// Version 1.0.0 will freeze these links, and is not out yet. Until then, a wrong meaning may be
+/// corrected here. After that, a change of meaning needs a `v2/`.
+#[test]
+fn links_of_the_first_version_mean_what_they_have_always_meant() {
+    let meanings: Vec<String> = LINKS.iter().map(|link| meaning(link)).collect();
+    insta::assert_snapshot!("links_of_v1", meanings.join("\n"));
+}
+
+/// A new key needs a link in [`LINKS`].
+#[test]
+fn every_key_is_in_a_link_of_the_first_version() {
+    let view_only = ["embed"];
+    for key in KEYS.iter().filter(|key| !view_only.contains(&key.name)) {
+        let is_in =
+            |link: &&str| link.split('&').any(|part| part.starts_with(&[key.name, "="].concat()));
+        assert!(LINKS.iter().any(is_in), "{}", key.name);
+    }
+}

@@ -1,0 +1,216 @@
+//! Test helpers shared by the crates of the workspace: random setups, sweeps and event lookups.
+//!
+//! This crate depends only on the model and its parameters, so that a change to the analysis or the
+//! view never recompiles the tests of the model.
+
+mod random;
+pub mod sweep;
+
+use std::sync::LazyLock;
+
+use locksim_model::{
+    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, ServiceKind, Span, SpanKind, Time,
+    Token, Trace, Write,
+};
+use locksim_params::{Bounds, Params, Query};
+pub use random::{
+    any_setups, custom_setups, long_setups, mixed_setups, sample, setups, small_setups_with,
+    workload_setups,
+};
+
+/// The client that the fault of every scenario happens to.
+pub const A: ClientId = ClientId::A;
+/// The client that asks second.
+pub const B: ClientId = ClientId::B;
+
+/// A trace, and the parameters that made it.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Played {
+    /// The validated parameters.
+    pub params: Params,
+    /// The events and the outcome.
+    pub trace: Trace,
+}
+
+impl std::ops::Deref for Played {
+    type Target = Trace;
+
+    fn deref(&self) -> &Trace {
+        &self.trace
+    }
+}
+
+/// Runs what the test describes.
+pub fn run(params: Params) -> Played {
+    let params = params.checked().expect("the test's parameters are possible");
+    Played { params, trace: Trace::of(params.setup()) }
+}
+
+/// Runs what a link says.
+pub fn linked(link: &str) -> Played {
+    run(query(link).params)
+}
+
+/// Parses a query string that must not produce any notice.
+pub fn query(link: &str) -> Query {
+    let (query, notices) = Query::parse(link);
+    assert_eq!(notices, [], "{link}");
+    query
+}
+
+/// The link of a setup.
+pub fn link(params: &Params) -> String {
+    Query::from(*params).print()
+}
+
+fn services_that(are: fn(&Params) -> bool) -> Vec<ServiceKind> {
+    let are = |service: &ServiceKind| are(&Params { service: *service, ..Params::default() });
+    ServiceKind::ALL.iter().copied().filter(are).collect()
+}
+
+/// The services that hand out fencing tokens.
+pub fn with_tokens() -> &'static [ServiceKind] {
+    static FOUND: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_that(|it| it.profile().has_tokens));
+    &FOUND
+}
+
+/// The services that end a lease of 5 s by themselves, in time for the default freeze of 8 s.
+/// `crates/model/tests/it/everyday_locks.rs` has the examples for the others.
+pub const PROMPT: &[ServiceKind] = &[
+    ServiceKind::Etcd,
+    ServiceKind::ZooKeeper,
+    ServiceKind::Chubby,
+    ServiceKind::Redis,
+    ServiceKind::Redlock,
+    ServiceKind::ShedLock,
+];
+/// Those of them that keep a queue of sessions.
+pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
+
+/// The services whose clients hold the lock under a random value.
+pub fn with_values() -> &'static [ServiceKind] {
+    static FOUND: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_that(|it| it.profile().has_values));
+    &FOUND
+}
+
+/// A length in seconds.
+pub fn seconds(seconds: u64) -> Duration {
+    Duration::from_secs(seconds)
+}
+
+/// A length in milliseconds.
+pub fn millis(millis: u64) -> Duration {
+    Duration::from_millis(millis)
+}
+
+/// An instant in milliseconds.
+pub fn at(millis: u64) -> Time {
+    Time::ZERO + Duration::from_millis(millis)
+}
+
+/// The moment of the first event of a kind.
+pub fn first(trace: &Trace, is: impl Fn(&Event) -> bool) -> Time {
+    let event = trace.events.iter().find(|event| is(event));
+    event.unwrap_or_else(|| panic!("no such event in {:#?}", trace.events)).at
+}
+
+/// Whether there is an event of a kind.
+pub fn has(trace: &Trace, is: impl Fn(EventKind) -> bool) -> bool {
+    trace.events.iter().any(|event| is(event.kind))
+}
+
+/// Returns when the lock of a client first ends for the given reason.
+pub fn ended(trace: &Trace, me: ClientId, why: Ended) -> Time {
+    first(trace, |event| event.kind == EventKind::Ended { client: me, why })
+}
+
+/// Returns the time, fencing token and local lease deadline of a client's first acquisition.
+pub fn acquired(trace: &Trace, me: ClientId) -> (Time, Option<Token>, Time) {
+    let found = trace.events.iter().find_map(|event| match event.kind {
+        EventKind::Acquired { token, until, .. } if event.client() == Some(me) => {
+            Some((event.at, token, until))
+        }
+        _ => None,
+    });
+    found.unwrap_or_else(|| panic!("{me} never got the lock in {:#?}", trace.events))
+}
+
+/// The writes as they came to the storage, with whether it took them.
+pub fn writes(trace: &Trace) -> Vec<(Write, bool)> {
+    let verdict = |event: &Event| match event.kind {
+        EventKind::WriteAccepted { write, .. } => Some((write, true)),
+        EventKind::WriteRejected { write, .. } => Some((write, false)),
+        _ => None,
+    };
+    trace.events.iter().filter_map(verdict).collect()
+}
+
+/// Who wrote, in order, and whether the storage took it.
+pub fn fates(trace: &Trace) -> Vec<(ClientId, bool)> {
+    writes(trace).iter().map(|(write, taken)| (write.client, *taken)).collect()
+}
+
+/// Who is stored in the end, and the headline.
+pub fn ending(trace: &Trace) -> (Option<ClientId>, OutcomeClass) {
+    (trace.outcome.stored, trace.outcome.class())
+}
+
+/// The stretches of time of a kind.
+pub fn spans_of(trace: &Trace, kind: SpanKind) -> Vec<Span> {
+    trace.spans().into_iter().filter(|span| span.kind == kind).collect()
+}
+
+/// Two spans of different clients that have more than an instant in common.
+pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
+    spans.iter().enumerate().find_map(|(index, one)| {
+        let meets = |other: &&Span| {
+            one.client != other.client && one.from.max(other.from) < one.to.min(other.to)
+        };
+        spans[..index].iter().find(meets).map(|other| (*one, *other))
+    })
+}
+
+/// Parses search bounds that must be valid.
+pub fn bounds(text: &str) -> Bounds {
+    Bounds::read(text).expect("the test's bounds are possible")
+}
+
+/// A query in which a scheduled job outlasts its lock.
+pub const OVERRUN: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
+
+/// A query in which a network partition causes a split brain.
+pub const TWO_LEADERS: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
+
+/// Returns whether two clients work at the same time, judging by the spans and not by the outcome.
+/// A client that ever hangs is ignored.
+fn has_two_at_work(trace: &Trace) -> bool {
+    let (beliefs, pauses) = (spans_of(trace, SpanKind::Belief), spans_of(trace, SpanKind::Pause));
+    let has_hung =
+        |id| trace.events.iter().any(|it| it.client() == Some(id) && it.kind == EventKind::Hung);
+    trace.events.iter().any(|event| {
+        let covers = |span: &&Span| span.from <= event.at && event.at < span.to;
+        let is_awake =
+            |id| !has_hung(id) && !pauses.iter().filter(covers).any(|it| it.client == id);
+        beliefs.iter().filter(covers).filter(|it| is_awake(it.client)).count() > 1
+    })
+}
+
+/// Returns random runs of jobs and leaders in which two clients work at the same time.
+pub fn runs_with_concurrent_work() -> impl Iterator<Item = Played> {
+    let runs = sample(workload_setups()).filter(|it| it.workload.repeats()).map(run);
+    let short = runs.filter(|it| it.events.len() < 2_000);
+    short.filter(|it| has_two_at_work(it)).take(sweep::inputs(200))
+}
+
+/// Returns a run without faults in which a transaction pool in front of PostgreSQL leads to `class`.
+///
+/// # Panics
+///
+/// If none of the first 20 seeds does.
+pub fn pooled_run(class: OutcomeClass) -> Played {
+    let with_seed =
+        |seed| linked(&format!("service=postgres&scenario=normal&pool=transaction&seed={seed}"));
+    (0..20).map(with_seed).find(|it| it.outcome.class() == class).expect("a seed shows it")
+}

@@ -1,0 +1,342 @@
+//! Random setups.
+
+use std::ops::RangeInclusive;
+
+use locksim_model::{
+    Anchor, ClientId, Duration, Fault, FaultKind, FaultList, Ppm, ReleaseMode, RenewMode,
+    ServiceKind, Start, Time, WorkloadKind,
+};
+use locksim_params::library::LibraryId;
+use locksim_params::{
+    ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
+    Starts, TokenSource, Value, policies, ranges,
+};
+use proptest::prelude::*;
+use proptest::sample::Index;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::TestRunner;
+
+/// Hours take many steps, so only [`long_setups`] has them.
+const MINUTES: RangeInclusive<Duration> =
+    RangeInclusive::new(Duration::ZERO, Duration::from_secs(300));
+
+/// A length within a range: its ends, something near them, or anything between.
+fn lengths(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
+    let (least, most) = (range.start().as_micros(), range.end().as_micros());
+    let near = (most - least).min(2_000_000);
+    prop_oneof![
+        1 => Just(least),
+        1 => Just(most),
+        3 => least..=least + near,
+        3 => (least / 1_000..=most / 1_000).prop_map(move |millis| (millis * 1_000).max(least)),
+        2 => least..=most,
+    ]
+    .prop_map(Duration::from_micros)
+}
+
+/// Mostly the usual value, or else another.
+fn mostly(usual: Duration, range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
+    prop_oneof![3 => Just(usual), 1 => lengths(range)]
+}
+
+fn choice<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strategy<Value = T> {
+    proptest::sample::select(all)
+}
+
+/// A length up to `most`: mostly in quarters of a second, else in milliseconds or microseconds.
+fn up_to(most: Duration) -> impl Strategy<Value = Duration> {
+    let most = most.as_micros();
+    prop_oneof![
+        3 => (0..=most / 250_000).prop_map(|quarters| quarters * 250_000),
+        1 => (0..=most / 1_000).prop_map(|millis| millis * 1_000),
+        1 => 0..=most,
+    ]
+    .prop_map(Duration::from_micros)
+}
+
+/// The kinds of faults that leave a lock's promises intact. An endless hang or a forced unlock does
+/// not. Freezes and late messages come twice, since they do most.
+const LOCK_KINDS: &[FaultKind] = {
+    use FaultKind::*;
+    &[Pause, Pause, Crash, Delay, Delay, Lose, Partition, Jump, Back, Restart, Split, Failover]
+};
+
+/// A fault. It starts early and is short, so that several of them affect one run.
+fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
+    let start = prop_oneof![
+        2 => up_to(Duration::from_secs(12)).prop_map(|after| (None, after)),
+        3 => (choice(Anchor::ALL), up_to(Duration::from_secs(2)))
+            .prop_map(|(anchor, offset)| (Some(anchor), offset)),
+    ];
+    let parts =
+        (choice(kinds), any::<[Index; 3]>(), any::<bool>(), up_to(Duration::from_secs(20)), start);
+    parts.prop_map(|(kind, [group, target, extent], has_several, amount, (anchor, offset))| {
+        let rules = kind.rules();
+        // Most services have one server, and a fault of another one would be left out.
+        let servers = if has_several { 5 } else { 1 };
+        let target = *target.get(&group.get(rules.targets).all(ClientId::MOST as u8, servers));
+        // A start that is tied to a job means the job of the client that the fault happens to, as
+        // in links.
+        let client = target.client().unwrap_or(ClientId::A);
+        let start = match anchor {
+            Some(anchor) => Start::After { client, anchor, offset },
+            None => Start::At(Time::ZERO + offset),
+        };
+        Fault { kind, target, start, extent: extent.get(rules.extents).with_amount(amount) }
+    })
+}
+
+fn fault_lists() -> impl Strategy<Value = FaultList> {
+    prop_oneof![
+        6 => proptest::collection::vec(faults(LOCK_KINDS), 0..5),
+        1 => proptest::collection::vec(faults(LOCK_KINDS), 5..=FaultList::MOST),
+    ]
+    .prop_map(|faults| FaultList::of(faults).expect("there is room"))
+}
+
+prop_compose! {
+    fn options()(
+        [mark, check, obey, dbtime] in any::<[bool; 4]>(),
+        renew in choice(Renewal::ALL),
+        // These mistakes are rare in practice. Here, each of them is in a quarter of the runs.
+        [release, extend, recheck, again, pool, seldom] in [0..4_u8, 0..4, 0..4, 0..4, 0..4, 0..4],
+        token in choice(TokenSource::ALL),
+        clock in choice(ClockSetting::ALL),
+        sequencer in choice(SequencerCheck::ALL),
+        restart in choice(Restart::ALL),
+        slew in prop_oneof![Just(500), Just(ranges::SLEW.end().get())].prop_map(Ppm::new),
+        lag in mostly(Params::default().lag, ranges::LAG),
+        lockdelay in mostly(Duration::ZERO, ranges::LOCK_DELAY),
+    ) -> Params {
+        let care = |rare| if rare == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
+        Params {
+            fence_reads: mark,
+            renew,
+            check,
+            abort_on_lease_loss: obey,
+            release: care(release),
+            extend: match extend {
+                0 => RenewMode::Naive,
+                1 => RenewMode::Blind,
+                _ => RenewMode::Safe,
+            },
+            recheck: recheck != 0,
+            retry_job: again == 0,
+            token,
+            clock,
+            sequencer,
+            restart,
+            slew,
+            lag,
+            lockdelay: (seldom != 0).then_some(lockdelay),
+            pool: if pool == 0 { Pool::Transaction } else { Pool::Session },
+            dbtime,
+            ..Params::default()
+        }
+    }
+}
+
+prop_compose! {
+    fn numbers()(
+        options in options(),
+        lease in mostly(Params::default().lease, *ranges::LEASE.start()..=Duration::from_secs(120)),
+        pause in mostly(Params::default().pause, MINUTES),
+        work in mostly(Params::default().work, MINUTES),
+        latency in mostly(Params::default().latency, ranges::LATENCY),
+        jitter in mostly(Params::default().jitter, ranges::LATENCY),
+        tick in mostly(Params::default().tick, ranges::TICK),
+        retry in mostly(Params::default().retry, ranges::RETRY),
+        clients in ranges::CLIENTS,
+        nodes in choice(&ranges::NODES),
+        seed in any::<u32>(),
+    ) -> Params {
+        Params {
+            lease,
+            pause,
+            work,
+            latency,
+            jitter,
+            tick,
+            retry,
+            clients,
+            nodes,
+            seed,
+            ..options
+        }
+    }
+}
+
+prop_compose! {
+    /// One update, with any scenario of its own.
+    pub fn setups()(
+        numbers in numbers(),
+        service in choice(ServiceKind::ALL),
+        scenario in proptest::sample::select([Scenario::of(WorkloadKind::Update), &[Scenario::Custom]].concat()),
+        storage in choice(policies(WorkloadKind::Update)),
+        faults in fault_lists(),
+    ) -> Params {
+        Params { service, scenario, storage, faults, ..numbers }.settled()
+    }
+}
+
+prop_compose! {
+    /// Custom runs on one of these services. Most lengths are the usual ones, so that the faults
+    /// make the difference.
+    pub fn custom_setups(services: &'static [ServiceKind])(
+        options in options(),
+        service in choice(services),
+        storage in choice(policies(WorkloadKind::Update)),
+        faults in fault_lists(),
+        clients in ranges::CLIENTS,
+        lease in prop_oneof![2 => Just(5_u64), 1 => 2..8_u64],
+        work in prop_oneof![2 => Just(500_u64), 1 => 0..12_000_u64],
+        latency in prop_oneof![2 => Just(20_u64), 1 => 0..300_u64],
+        jitter in prop_oneof![3 => Just(0_u64), 1 => 0..300_u64],
+        lockdelay in prop_oneof![2 => Just(0_u64), 1 => 1..12_u64],
+        seed in any::<u32>(),
+    ) -> Params {
+        Params {
+            service,
+            scenario: Scenario::Custom,
+            storage,
+            faults,
+            clients,
+            lease: Duration::from_secs(lease),
+            work: Duration::from_millis(work),
+            latency: Duration::from_millis(latency),
+            jitter: Duration::from_millis(jitter),
+            lockdelay: Some(Duration::from_secs(lockdelay)),
+            seed,
+            ..options
+        }.settled()
+    }
+}
+
+/// A value for a key, by its kind alone. Lengths are short, so that a run has few steps.
+fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
+    let short = |range: &RangeInclusive<Duration>, millis| {
+        let least = *range.start();
+        up_to(Duration::from_millis(millis))
+            .prop_map(move |more| Value::Length(least + more))
+            .boxed()
+    };
+    let or_default = |other| prop_oneof![2 => Just(key.default()), 1 => other].boxed();
+    match &key.kind {
+        Kind::Choice(words) => choice(words).prop_map(Value::Word).boxed(),
+        Kind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
+        Kind::Seconds(range) => short(range, 3_000),
+        Kind::SecondsOr(range, word) => {
+            let words = if key.default() == Value::Word(word) { 12 } else { 1 };
+            prop_oneof![8 => short(range, 3_000), words => Just(Value::Word(word))].boxed()
+        }
+        Kind::Millis(range) => or_default(short(range, 300)),
+        Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
+        Kind::IntegerOr(range, _) => {
+            or_default((*range.start()..40).prop_map(Value::Number).boxed())
+        }
+        Kind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
+            .prop_map(|list| Value::Faults(FaultList::of(list).expect("there is room")))
+            .boxed(),
+        Kind::Starts => or_default(
+            up_to(Duration::from_secs(2))
+                .prop_map(|at| Value::Starts(Starts::default().with(ClientId::A, at)))
+                .boxed(),
+        ),
+        Kind::Controls | Kind::Quiz | Kind::Ask => Just(key.default()).boxed(),
+    }
+}
+
+/// The keys that get a draw. The veil is no part of a run, and a draw for it would shift every sample.
+fn keys() -> impl Iterator<Item = &'static Key> {
+    KEYS.iter().copied().filter(|key| key.name != "veil")
+}
+
+/// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
+fn small_setups() -> impl Strategy<Value = Params> {
+    small_setups_with(|_| true)
+}
+
+/// The same, but only some keys are drawn. The others have their defaults.
+pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
+    let value = |key: &'static Key| {
+        if is_drawn(key) { small_value(key) } else { Just(key.default()).boxed() }
+    };
+    let values: Vec<_> = keys().map(value).collect();
+    (values, any::<bool>()).prop_map(|(values, is_custom)| {
+        let mut query = Query::default();
+        keys().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
+        let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
+        Params { scenario, ..query.params }.settled()
+    })
+}
+
+/// Setups of all kinds but the long ones.
+pub fn any_setups() -> impl Strategy<Value = Params> {
+    prop_oneof![
+        setups(),
+        custom_setups(ServiceKind::ALL),
+        small_setups(),
+        workload_setups(),
+        library_setups()
+    ]
+}
+
+prop_compose! {
+    /// Every workload with every scenario and fault, and otherwise mostly usual values.
+    pub fn workload_setups()(
+        small in small_setups(),
+        options in proptest::collection::vec(0..4_u8, keys().count()),
+    ) -> Params {
+        let mut query = Query::from(small);
+        let stays = ["service", "workload", "scenario", "faults", "storage"];
+        for (key, _) in keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
+            (key.set)(&mut query, key.default());
+        }
+        query.params.settled()
+    }
+}
+
+prop_compose! {
+    /// The same with lengths of up to 48 hours.
+    pub fn long_setups()(
+        params in workload_setups(),
+        lease in lengths(ranges::LEASE),
+        pause in lengths(ranges::PAUSE),
+        work in mostly(Params::default().work, ranges::WORK),
+        every in lengths(ranges::EVERY),
+    ) -> Params {
+        Params { lease, pause, work, every, ..params }.settled()
+    }
+}
+
+/// Endless values of a strategy, the same ones every time.
+pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
+    let mut runner = TestRunner::deterministic();
+    std::iter::repeat_with(move || {
+        strategy.new_tree(&mut runner).expect("there is a value").current()
+    })
+}
+
+prop_compose! {
+    /// The clients of every library, with their own defaults but a short lease, in any trouble.
+    fn library_setups()(
+        library in choice(LibraryId::ALL),
+        other in workload_setups(),
+        [keeps_workload, renews] in any::<[bool; 2]>(),
+    ) -> Params {
+        let Params { scenario, faults, pause, down, work, every, clients, seed, shutdown, .. } = other;
+        let own = library.params();
+        Params {
+            workload: if keeps_workload { own.workload } else { other.workload },
+            renew: if renews { Renewal::On } else { own.renew },
+            lease: own.lease.min(Duration::from_secs(if own.deadline.is_some() { 30 } else { 6 })),
+            scenario, faults, pause, down, work, every, clients, seed, shutdown,
+            ..own
+        }.settled()
+    }
+}
+
+/// Returns a strategy that draws equally from scenarios, custom faults and workloads.
+pub fn mixed_setups() -> impl Strategy<Value = Params> {
+    prop_oneof![setups(), custom_setups(ServiceKind::ALL), workload_setups()]
+}

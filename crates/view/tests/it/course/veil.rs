@@ -1,0 +1,119 @@
+//! What a run shows behind the veil.
+
+use locksim_analysis::Run;
+use locksim_model::{Duration, EventKind, Time};
+use locksim_params::{Params, Query, View};
+use locksim_test_support::{A, any_setups, link, millis, sample, sweep};
+use locksim_view::diagram::{Place, Scene};
+use locksim_view::text::{log_text, sentence};
+
+use crate::support::layout::flaw;
+
+fn veiled(params: Params) -> Scene {
+    Scene::of(&Query { params, view: View { veil: true, ..Query::default().view } }, Place::Page)
+}
+
+/// All that a page makes of a veiled run.
+fn shown(params: Params) -> String {
+    let scene = veiled(params);
+    let pictures = [358.0, 1_080.0].map(|width| scene.still(width));
+    let words = (sentence(&scene.run), log_text(&scene.run), scene.spoken());
+    format!("{pictures:?} {words:?} {:?} {:?}", scene.verdict, scene.story())
+}
+
+/// What A's program does and hears, each with the time for which it has run by then. Its timers and
+/// its checks tell it the true time.
+fn heard(run: &Run) -> Vec<(Duration, EventKind)> {
+    let (mut heard, mut awake, mut since) = (Vec::new(), Duration::ZERO, Some(Time::ZERO));
+    for event in run.trace.events.iter().filter(|it| it.client() == Some(A)) {
+        awake += since.map_or(Duration::ZERO, |since| event.at.since(since));
+        if matches!(
+            event.kind,
+            EventKind::Due { .. } | EventKind::Checked { .. } | EventKind::GaveUp { .. }
+        ) {
+            awake = event.at.since(Time::ZERO);
+        }
+        since = match event.kind {
+            EventKind::Paused { .. } => None,
+            EventKind::Woke => Some(event.at),
+            _ => since.map(|_| event.at),
+        };
+        let is_library = matches!(
+            event.kind,
+            EventKind::Extended { .. }
+                | EventKind::PromiseOver
+                | EventKind::LearnedLoss { heeded: false, .. }
+                | EventKind::InDoubt
+                | EventKind::BackInTouch
+                | EventKind::Finished
+        );
+        if !is_library && !matches!(event.kind, EventKind::Paused { .. } | EventKind::Woke) {
+            heard.push((awake, event.kind));
+        }
+    }
+    heard
+}
+
+#[test]
+fn a_safe_run_and_a_fatal_one_look_the_same_to_a() {
+    for [safe, fatal] in [
+        ["scenario=normal&check=on", "scenario=check-pause"],
+        ["pause=3", "pause=8"],
+        ["service=redis&scenario=normal", "service=redis&scenario=failover"],
+        ["storage=fencing&pause=3", "storage=fencing&pause=5.2"],
+    ] {
+        let [safe, fatal] = [safe, fatal].map(|it| Query::parse(it).0.params);
+        assert!(Run::of(safe).losers().is_empty() && !Run::of(fatal).losers().is_empty());
+        assert!(shown(safe) == shown(fatal), "{}", link(&fatal));
+    }
+}
+
+#[test]
+fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
+    let params = |link| Query::parse(link).0.params;
+    assert!(
+        shown(params("workload=cron&scenario=pause&pause=2"))
+            == shown(params("workload=cron&pause=3"))
+    );
+    let told = log_text(&Run::of(params("check=on&obey=on")).veiled());
+    assert!(told.contains("8.33 s  A          A notices that its lease is over"), "{told}");
+}
+
+#[test]
+fn two_runs_in_which_a_hears_the_same_show_the_same() {
+    let mut telling = 0;
+    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
+        let run = Run::of(params);
+        let others = [
+            Params { pause: millis(300), ..params },
+            Params { pause: params.pause * 4, ..params },
+            Params { clients: 2, ..params },
+        ];
+        for other in others
+            .map(Run::of)
+            .iter()
+            .filter(|it| it.params != run.params && heard(it) == heard(&run))
+        {
+            assert!(
+                shown(run.params) == shown(other.params),
+                "{}\n{}",
+                link(&run.params),
+                link(&other.params)
+            );
+            telling += usize::from(run.losers().is_empty() != other.losers().is_empty());
+        }
+    }
+    assert!(telling > sweep::hits(30), "only {telling} pairs of a safe run and a fatal one");
+}
+
+#[test]
+fn any_run_can_be_veiled_and_then_has_no_flaw_and_no_word_of_a_freeze_or_a_loss() {
+    for params in sample(any_setups()).take(sweep::inputs(1_000)) {
+        let scene = veiled(params);
+        for width in [288.0, 358.0, 1_080.0] {
+            assert_eq!(flaw(&scene.still(width), true), None, "{}", link(&params));
+        }
+        let told = sentence(&scene.run) + &scene.spoken();
+        assert!(!["freez", "wakes", "data is lost"].iter().any(|it| told.contains(it)), "{told}");
+    }
+}

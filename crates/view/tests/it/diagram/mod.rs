@@ -1,0 +1,7 @@
+//! The timeline diagram, its exports and its embed snippets.
+
+mod embedding;
+mod exports;
+mod layout;
+mod scenes;
+mod slider;

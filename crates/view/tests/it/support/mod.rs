@@ -1,0 +1,30 @@
+//! Helpers for the tests of the view.
+
+pub mod layout;
+
+use locksim_analysis::{Run, explain};
+use locksim_test_support::Played;
+use locksim_view::text::{Verdict, verdict};
+
+/// Access to the analysis of a test run.
+pub trait Analyze {
+    /// Returns the run with its events grouped by client, attempt and write.
+    fn analyzed(&self) -> Run;
+}
+
+impl Analyze for Played {
+    fn analyzed(&self) -> Run {
+        Run::from_trace(self.params, self.trace.clone())
+    }
+}
+
+/// The page's verdict on a run, with plain spaces.
+pub fn said(trace: &Played) -> String {
+    let verdict = verdict_of(&trace.analyzed());
+    format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
+}
+
+/// The verdict of a run.
+pub fn verdict_of(run: &Run) -> Verdict {
+    verdict(run, &explain(run))
+}

@@ -1,0 +1,112 @@
+//! Snapshots of whole runs, which somebody has read and found to be true. After a change, accept
+//! the new ones with `cargo insta review` or `INSTA_UPDATE=always cargo test goldens`.
+
+use std::fmt::Write as _;
+
+use locksim_model::{Policy, ServiceKind};
+use locksim_params::{Keyword, Params, Scenario, SequencerCheck};
+use locksim_test_support::{Played, linked, run, seconds, with_tokens, with_values};
+use locksim_view::diagram::Scene;
+use locksim_view::text::{actor_name, log_text};
+use serde_json::{Value, json};
+
+use crate::support::Analyze as _;
+
+/// A run as a person can read it: the verdict, the log, and every event with its details.
+fn as_text(trace: &Played) -> String {
+    let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
+    text += &format!("{}\n\n", json!(trace.outcome));
+    text += &Scene::new(trace.params).spoken();
+    text += &format!("\n\n{}\n", log_text(&trace.analyzed()));
+    for event in &trace.events {
+        let actor = actor_name(event.actor, &trace.params.setup());
+        let (name, details) = match json!(event.kind) {
+            Value::Object(map) => {
+                map.into_iter().next().map(|(name, details)| (name, details.to_string()))
+            }
+            name => name.as_str().map(|name| (name.to_string(), String::new())),
+        }
+        .unwrap_or_default();
+        let line = format!("{:>9} µs  {actor:<9}  {name} {details}", event.at.as_micros());
+        writeln!(text, "{}", line.trim_end()).expect("a string takes everything");
+    }
+    text
+}
+
+fn assert_golden(params: Params) {
+    let (service, scenario) = (params.service.word(), params.scenario.word());
+    let name = format!("{service} {scenario} {}", params.storage.word()).replace(' ', "-");
+    assert_golden_named(&name, params);
+}
+
+fn assert_golden_named(name: &str, params: Params) {
+    let mut settings = insta::Settings::clone_current();
+    settings.set_prepend_module_to_snapshot(false);
+    settings.set_omit_expression(true);
+    settings.bind(|| insta::assert_snapshot!(name, as_text(&run(params))));
+}
+
+#[test]
+fn a_pause_in_every_service_without_a_check_matches_its_snapshot() {
+    for &service in ServiceKind::ALL {
+        assert_golden(Params { service, ..Params::default() });
+    }
+}
+
+#[test]
+fn a_pause_with_fencing_matches_its_snapshot() {
+    for &service in with_tokens() {
+        assert_golden(Params { service, storage: Policy::Fencing, ..Params::default() });
+    }
+}
+
+#[test]
+fn a_clock_jump_and_a_failover_in_redis_and_redlock_match_their_snapshots() {
+    for &service in with_values() {
+        for scenario in [Scenario::ClockJump, Scenario::Failover] {
+            assert_golden(Params { service, scenario, ..Params::default() });
+        }
+    }
+}
+
+#[test]
+fn a_failover_of_a_service_with_a_quorum_matches_its_snapshot() {
+    for &service in with_tokens() {
+        assert_golden(Params { service, scenario: Scenario::Failover, ..Params::default() });
+    }
+}
+
+#[test]
+fn a_partition_in_every_service_matches_its_snapshot() {
+    for &service in ServiceKind::ALL {
+        assert_golden(Params { service, scenario: Scenario::Partition, ..Params::default() });
+    }
+}
+
+#[test]
+fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
+    let (service, lockdelay) = (ServiceKind::Chubby, Some(seconds(10)));
+    let params = Params { service, lockdelay, ..Params::default() };
+    assert_golden_named("chubby-pause-any-lockdelay-10", params);
+    let (storage, sequencer) = (Policy::Fencing, SequencerCheck::Checked);
+    let params = Params { storage, sequencer, ..params };
+    assert_golden_named("chubby-pause-fencing-lockdelay-10-checked", params);
+}
+
+#[test]
+fn scheduled_jobs_and_leaders_match_their_snapshots() {
+    for (name, link) in [
+        ("job-redis-late", "service=redis&workload=cron&scenario=late&lease=30&pause=2"),
+        ("job-redis-crash", "service=redis&workload=cron&scenario=crash&lease=90"),
+        ("job-etcd-idempotent", "workload=cron&scenario=late&pause=2&storage=idempotent"),
+        ("job-shedlock-hold", "library=shedlock&scenario=late&pause=2&hold=30"),
+        ("job-postgres-hang", "service=postgres&workload=cron&scenario=hang"),
+        ("leader-kubernetes-outage", "library=client-go&scenario=outage&pause=14&work=4"),
+        ("leader-kubernetes-stop", "library=client-go&scenario=stop&work=4"),
+        ("leader-etcd-pause-fencing", "workload=leader&work=2&storage=fencing"),
+        ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
+        ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
+    ] {
+        assert_golden_named(name, linked(link).params);
+    }
+}

@@ -1,0 +1,51 @@
+//! The client code and the caveats that are shown for a library.
+
+use locksim_test_support::query;
+use locksim_view::text::library::printed;
+use locksim_view::text::limits::caveats;
+
+#[test]
+fn other_numbers_get_the_same_code() {
+    for (link, line) in [
+        ("library=client-go&interval=1.5", "RetryPeriod:   1500 * time.Millisecond,"),
+        ("library=node-redlock&lease=30&retry=500&nodes=5", "retryCount: 10, retryDelay: 500"),
+        ("library=curator&lease=70&maxsession=70", "maxSessionTimeout=70000"),
+        ("library=patroni&lease=56&deadline=23", "retry_timeout: 23"),
+        ("library=redis-py&workload=cron&lease=60", "acquire(blocking=False)"),
+        ("library=redisson&workload=cron", "lock.tryLock()"),
+        ("library=redis-py&lease=30&renew=on", "thread_local=False"),
+    ] {
+        let printed = printed(&query(link).params).expect(link);
+        assert!(printed.is_code && printed.text.contains(line), "{link}: {}", printed.text);
+    }
+}
+
+#[test]
+fn a_combination_that_was_not_run_gets_its_settings_by_name() {
+    for (link, line) in [
+        ("library=laravel&once=on", "onOneServer(): yes"),
+        ("library=laravel&hold=20", "Also: A holder keeps the lock for at least 20 s."),
+        ("library=redisson&interval=1", "Also: Renewals are 1 s apart."),
+        ("library=redisson&workload=leader", "lockWatchdogTimeout: 30000 ms"),
+        ("library=redis-py", "timeout: none"),
+        ("library=redsync&latency=300", "WithTries: 32"),
+        ("library=redisson&renew=work", "lock(): without a lease time"),
+        ("library=laravel&release=safe", "Also: A release frees only one’s own lock."),
+        ("library=redsync&nodes=3", "Redis servers: 3"),
+        ("library=redsync&tries=endless", "WithTries: endless"),
+        ("library=etcd&lease=2.5", "WithTTL: 2.5 s"),
+        ("library=etcd&workload=leader&recheck=off", "Campaign: alone"),
+        ("library=shedlock&renew=on", "usingDbTime: no"),
+    ] {
+        let printed = printed(&query(link).params).expect(link);
+        let text = printed.text.replace('\u{a0}', " ");
+        assert!(!printed.is_code && text.lines().any(|it| it == line), "{link}: {text}");
+        assert!(printed.origin.starts_with("We did not run"), "{link}");
+    }
+}
+
+#[test]
+fn a_transaction_rules_out_a_loss_only_with_synchronous_replication() {
+    let link = "service=shedlock&storage=transaction&lag=5000";
+    assert!(caveats(&query(link).params).any(|it| it.contains("assumes synchronous replication")));
+}

@@ -1,0 +1,17 @@
+//! The text about a run.
+
+mod comparison;
+mod corners;
+mod downtime;
+mod editor;
+mod failure_modes;
+mod goldens;
+mod library;
+mod limits;
+mod log;
+mod search;
+mod sentences;
+mod summary;
+mod table;
+mod verdict;
+mod words;

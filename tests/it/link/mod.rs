@@ -1,6 +1,0 @@
-//! Tests of `src/link`.
-
-mod choices;
-mod comparisons;
-mod queries;
-mod versions;
