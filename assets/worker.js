@@ -1,4 +1,4 @@
-// Works out what can take seconds, so that the page never waits for it. src/app/shared/worker.rs talks to it.
+// Works out what can take seconds, so that the page never waits for it. src/app/tasks/worker.rs talks to it.
 import load, { work } from "./lock-simulator.js";
 
 const loaded = load();

@@ -1,6 +1,7 @@
 // <lock-simulator>. It writes the figure's page into a frame, because a CDN may not serve HTML. It
 // also loads the packs for all frames, so each is downloaded once.
 import { FIGURE } from "build:figure";
+import SWITCHES from "../generated/switches.json";
 import STYLE from "./element.css";
 import { isDark, watchTheme } from "./theme.js";
 
@@ -9,8 +10,8 @@ const isKey = (name) =>
   /^(?!data-|aria-|ng-|[vx]-)[a-z-]+$/.test(name) &&
   !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(name);
 
-// A switch is on if it is just there.
-const read = (name, value) => value || (/^(mark|renew|check|obey|again|dbtime|unlucky|once|recheck|embed|veil|present|impossible|fencing)$/.test(name) ? "on" : "");
+// A switch attribute without a value means "on".
+const read = (name, value) => value || (SWITCHES.includes(name) ? "on" : "");
 
 const make = (name, properties, ...children) => {
   const element = Object.assign(document.createElement(name), properties);

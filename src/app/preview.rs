@@ -1,13 +1,13 @@
 //! Puts the run of a link into the static HTML, while the components are still on their way.
 
-use locksim_params::Query;
-use locksim_view::course::Position;
-use locksim_view::diagram::{Place, Runs, Scene, Shown, Theme};
-use locksim_view::text::{premise, sentence};
 use wasm_bindgen::JsCast as _;
 
-use super::shared::browser::{self, find};
-use super::shared::canvas::paint;
+use crate::app::browser::canvas::paint;
+use crate::app::browser::{self, find};
+use locksim_view::course::Position;
+use locksim_params::{Query, ResolvedQuery};
+use locksim_view::diagram::{Place, Runs, Scene, Shown, Theme};
+use locksim_view::text::{premise, sentence};
 
 /// Shows sentence, picture and verdict. Returns whether it did: a long run, and all that is not a
 /// whole run at rest, wait for the components.
@@ -18,7 +18,7 @@ pub fn preview() -> bool {
     is_at_rest && show(&query).is_some()
 }
 
-fn show(query: &Query) -> Option<()> {
+fn show(query: &ResolvedQuery) -> Option<()> {
     let stage = find("#simulator .stage")?;
     let width = f64::from(stage.client_width());
     let scene = Scene::quick(Runs::of(query), Place::Page).filter(|_| width > 0.0)?;
@@ -35,7 +35,7 @@ fn show(query: &Query) -> Option<()> {
     paint(canvas.unchecked_ref(), (picture.width, picture.height), &picture.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
-    find("#simulator .intro")?.set_text_content(Some(&premise(&scene.run.params)));
+    find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
     find("#simulator .tale")?.set_text_content(Some(&sentence(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
     find("#simulator .why")?.set_text_content(Some(&scene.verdict.reason));

@@ -51,7 +51,7 @@ fn lecture() -> String {
         let is_first = Position::beginnings().any(|it| it == position);
         let title = if is_first { number + chapter.title } else { String::new() };
         let query = stop.query();
-        let slide = Query { view: View { present: true, ..query.view }, ..query };
+        let slide = Query { view: View { present: true, ..query.view }, ..*query }.resolve();
         let end = Scene::of(&slide, Place::Page).verdict.title.replace('\u{a0}', " ");
         format!("| {title} | `?{}` | {} | {end} |\n", slide.print(), stop.point)
     };

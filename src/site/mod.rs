@@ -65,6 +65,7 @@ pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::Types.to_string())])
+        .chain([("switches.json".into(), reference::switches())])
         .chain([("colours.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
@@ -81,7 +82,7 @@ fn runs_of_chance() -> String {
         "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
     ];
     let runs = links.map(|link| {
-        let lines = log(&Run::of(Query::parse(link).0.params));
+        let lines = log(&Run::of(Query::parse(link).0.run()));
         let steps =
             lines.iter().map(|line| format!("{}{}", unbroken(&instant(line.at)), line.text));
         json!({ "link": link, "steps": steps.collect::<Vec<String>>() })

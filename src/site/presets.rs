@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use locksim_analysis::table::cells;
 use locksim_model::Policy;
-use locksim_params::{Keyword, Params, Query, Quiz, Subject};
+use locksim_params::{Keyword, Params, Quiz, ResolvedQuery, Subject};
 use locksim_view::diagram::{Place, Scene, svg};
 
 use crate::app::{Figure, Prepared};
 
 /// Each service in each scenario, also with fencing tokens if it has them. The names are those that
 /// `assets/v1/still.js` asks for.
-pub fn presets() -> BTreeMap<String, Query> {
+pub fn presets() -> BTreeMap<String, ResolvedQuery> {
     let with_each = |(service, scenario)| {
         [Policy::Any, Policy::Fencing].map(|storage| Params {
             service,
@@ -22,17 +22,17 @@ pub fn presets() -> BTreeMap<String, Query> {
         })
     };
     let named = |run: Params| {
-        ([run.service.word(), run.scenario.word(), run.storage.word()].join("-"), run.into())
+        ([run.service.word(), run.scenario.word(), run.storage.word()].join("-"), run.resolve().into())
     };
     cells().flat_map(with_each).filter(|run| run.allows(run.storage)).map(named).collect()
 }
 
 /// The figure of each preset, without a question and with each one, as file names and HTML.
 pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
-    presets().into_iter().flat_map(|(name, mut preset)| {
+    presets().into_iter().flat_map(|(name, preset)| {
         let prepared = Prepared::of(&preset);
         [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
-            preset.view.quiz = question.map(|subject| Quiz { subject, at: None });
+            let preset = preset.edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
             let html = Owner::new().with(|| {
                 view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }.to_html()
             });
@@ -46,7 +46,7 @@ pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
 }
 
 /// The picture of a figure that fills a slide. `assets/v1/still.js` gives it its label.
-fn slide(preset: &Query) -> String {
+fn slide(preset: &ResolvedQuery) -> String {
     const WIDTH: f64 = 1_256.0;
     let scene = Scene::of(preset, Place::Embedded);
     svg(&scene.still_or_asked(preset.view.quiz, WIDTH), "")
@@ -54,6 +54,7 @@ fn slide(preset: &Query) -> String {
 
 #[cfg(test)]
 mod tests {
+    use locksim_params::Query;
     use locksim_view::diagram::Runs;
 
     use super::*;

@@ -1,14 +1,23 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
 use askama::Template;
-use locksim_params::{Kind, schema};
+use serde_json::json;
 
 use super::contract::{ATTRIBUTES, EVENTS, Told};
+use locksim_params::{KEYS, Kind, schema};
 
 /// The attributes of the element, for TypeScript.
 #[derive(Template)]
 #[template(path = "keys.d.ts", escape = "none")]
 pub struct Types;
+
+/// Returns the keys that accept `on` as a JSON array. The custom element treats these as boolean
+/// attributes.
+pub fn switches() -> String {
+    let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
+    let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING]).collect();
+    format!("{}\n", json!(names))
+}
 
 /// A table whose cells are texts with code between backticks.
 #[derive(Template)]

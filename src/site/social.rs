@@ -1,6 +1,6 @@
 //! Bitmaps for places that take no SVG: link previews and app icons.
 
-use locksim_params::Params;
+use locksim_params::Resolved;
 use locksim_view::diagram::export::pixels;
 use locksim_view::diagram::{Ink, Look, Picture, Scene, Shape, Text, Theme, file};
 use resvg::tiny_skia::Pixmap;
@@ -18,7 +18,7 @@ pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
 
 /// The link preview as SVG: the site's name, the usual run, and how that ends.
 fn social() -> String {
-    let scene = Scene::new(Params::default());
+    let scene = Scene::new(Resolved::default());
     let (width, height) = (f64::from(SIZE.0), f64::from(SIZE.1));
     let run = scene.still(width - 2.0 * MARGIN);
     let text = |words: &str, y: f64, size: i32, is_bold: bool, ink: Ink| {

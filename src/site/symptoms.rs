@@ -51,11 +51,11 @@ impl Symptom {
         let query = CheckQuery { symptom: Some(self.id), ..CheckQuery::parse(self.check).0 };
         let advice = advise(&query);
         let risk = advice.risks.iter().find(|(risk, _)| Some(*risk) == self.risk);
-        let run = advice.retrial.and(advice.replay(Query::parse(self.run).0.params));
+        let run = advice.retrial.and(advice.replay(Query::parse(self.run).0.run()));
         Fix {
             answer: Answer::of(&advice),
-            warning: risk.map(|(risk, run)| risk_words(*risk, run)),
-            run: run.map(|it| Query::from(it).print()),
+            warning: risk.map(|(risk, run)| risk_words(*risk, run.setup())),
+            run: run.map(|it| it.print()),
             query: query.print(),
         }
     }
@@ -104,11 +104,11 @@ impl Symptoms<'_> {
     fn causes(&self, library: &Library, message: &Message) -> Vec<(&'static str, String)> {
         let mut causes = Vec::new();
         for case in self.record.iter().filter(|it| it.line_with(message).is_some()) {
-            let params = case.params();
-            let cause = cause_name(params.setup().faults.first().map(|fault| fault.kind));
-            if params.library() == Some(library) && causes.iter().all(|(known, _)| *known != cause)
+            let run = case.resolved();
+            let cause = cause_name(run.setup().faults.first().map(|fault| fault.kind));
+            if run.params().library() == Some(library) && causes.iter().all(|(known, _)| *known != cause)
             {
-                causes.push((cause, Query::from(params).print()));
+                causes.push((cause, run.print()));
             }
         }
         causes
@@ -116,7 +116,7 @@ impl Symptoms<'_> {
 }
 
 fn verdict_of(query: &str) -> Verdict {
-    let run = Run::of(Query::parse(query).0.params);
+    let run = Run::of(Query::parse(query).0.run());
     verdict(&run, &explain(&run))
 }
 

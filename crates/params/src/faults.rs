@@ -8,12 +8,11 @@
 //! The first two letters of each word are enough, so that a long link can be made shorter.
 
 use locksim_model::{
-    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Start, Target,
+    Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Setup, Start, Target,
     TargetKind, Time,
 };
 
 use super::lengths::{parse_seconds, print_seconds};
-use super::params::Params;
 use super::ranges;
 use crate::Keyword;
 
@@ -90,11 +89,11 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
 ///
 /// One sentence for each entry that makes no sense, or that needs a client or a server that does
 /// not take part.
-pub fn read(text: &str, params: &Params) -> Result<FaultList, Vec<String>> {
+pub fn read(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
     let (list, wrong) = parse(text);
     let senseless =
         wrong.iter().map(|(place, entry)| format!("Entry {place}, {entry}, is not possible."));
-    let missing = list.iter().filter(|fault| !params.has_place_for(fault)).map(|fault| {
+    let missing = list.iter().filter(|fault| !setup.can_have(fault)).map(|fault| {
         let fault = print_fault(fault);
         format!("{fault} needs a client or a server that does not take part.")
     });

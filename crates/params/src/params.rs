@@ -231,7 +231,7 @@ impl Params {
     }
 
     /// The rules of the lock service.
-    pub(crate) fn profile(&self) -> Profile {
+    pub fn profile(&self) -> Profile {
         self.lock_service().profile()
     }
 

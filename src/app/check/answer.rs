@@ -1,23 +1,24 @@
 //! The answer of the check.
 
+use locksim_params::Keyword;
 use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::query::CheckQuery;
-use locksim_check::text::symptoms::{Cause, Likelihood, symptom_words};
-use locksim_check::text::{Answer, Cell, Code, Remark, Row, Step};
 
 use super::figures::{Figures, Plots};
 use super::requests::AnswerTo;
 use super::{Check, show_answer};
-use crate::app::shared::browser;
-use crate::app::shared::clipboard::copy;
-use crate::app::shared::worker::Replied;
+use crate::app::browser;
+use crate::app::browser::clipboard::copy;
+use crate::app::tasks::worker::Response;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::symptoms::{Cause, Likelihood, symptom_words};
+use locksim_check::text::{Answer, Cell, Code, Remark, Row, Step};
 
 /// The causes of the reader's symptom. Once there is an answer, it tells them apart.
 #[component]
-pub fn Causes(check: Check, current: Signal<Option<Arc<Replied<AnswerTo>>>>) -> impl IntoView {
+pub fn Causes(check: Check, current: Signal<Option<Arc<Response<AnswerTo>>>>) -> impl IntoView {
     let symptom = Memo::new(move |_| check.query.read().symptom);
     let cause = move |(place, cause): (usize, &'static Cause)| {
         let likelihood = move || current.get().and_then(|it| it.reply.causes.get(place).copied());
@@ -41,7 +42,7 @@ pub fn Causes(check: Check, current: Signal<Option<Arc<Replied<AnswerTo>>>>) -> 
 
 /// One answer, from its headline to its assumptions.
 #[component]
-pub fn Explained(check: Check, answer: Arc<Replied<AnswerTo>>) -> impl IntoView {
+pub fn Explained(check: Check, answer: Arc<Response<AnswerTo>>) -> impl IntoView {
     let Answer {
         headline,
         why,
@@ -59,7 +60,7 @@ pub fn Explained(check: Check, answer: Arc<Replied<AnswerTo>>) -> impl IntoView 
         ..
     } = answer.reply.clone();
     let advised = proposed.as_deref().map_or(answer.request.0, |it| CheckQuery::parse(it).0);
-    let columns: Vec<String> = figures.iter().map(|it| it.text.to_lowercase()).collect();
+    let columns = if proposed.is_some() { &["now", "proposed"][..] } else { &["now"] };
     let way = move |Remark { text, query }| {
         query.map(|query| view! { <CheckLink check query class="btn" text /> })
     };
@@ -73,7 +74,7 @@ pub fn Explained(check: Check, answer: Arc<Replied<AnswerTo>>) -> impl IntoView 
         <h2 class:no=is_bad>{headline}</h2>
         <p>{why}</p>
         {(!ways_out.is_empty()).then(|| view! { <div class="ways"><h3>"Choose a way out"</h3>{ways_out.into_iter().map(way).collect_view()}</div> })}
-        <Figures shown=figures caption guards=answer.request.0.guards() />
+        {(!figures.is_empty()).then(|| view! { <Figures shown=figures caption guards=answer.request.0.guards() /> })}
         {(!steps.is_empty()).then(|| view! { <ol class="changes">{steps.into_iter().map(|step| view! { <Change step /> }).collect_view()}</ol> })}
         <Needs rows columns />
         <p class="small">
@@ -142,11 +143,11 @@ fn Snippet(code: Code) -> impl IntoView {
 }
 
 #[component]
-fn Needs(rows: Vec<Row>, columns: Vec<String>) -> impl IntoView {
+fn Needs(rows: Vec<Row>, columns: &'static [&'static str]) -> impl IntoView {
     let span = columns.len() + 2;
     let cell = |Cell { text, is_met, run }| {
         let (mark, says) = if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
-        view! { <td><a href=format!("./?{run}") class:no=!is_met><span role="img" aria-label=says>{mark}</span>{text}</a></td> }
+        view! { <td><a href=run.map(|it| format!("./?{it}")) class:no=!is_met><span role="img" aria-label=says>{mark}</span>{text}</a></td> }
     };
     let row = |Row { name, demanded, cells, note }| {
         view! {
@@ -156,7 +157,7 @@ fn Needs(rows: Vec<Row>, columns: Vec<String>) -> impl IntoView {
     };
     view! {
         <table class="needs">
-            <thead><tr><td></td><th scope="col">"you need"</th>{columns.into_iter().map(|it| view! { <th scope="col">{it}</th> }).collect_view()}</tr></thead>
+            <thead><tr><td></td><th scope="col">"you need"</th>{columns.iter().map(|&it| view! { <th scope="col">{it}</th> }).collect_view()}</tr></thead>
             <tbody>{rows.into_iter().map(row).collect_view()}</tbody>
         </table>
     }

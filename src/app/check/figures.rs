@@ -1,21 +1,21 @@
 //! The canvases of an answer.
 
+use locksim_view::Resource;
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
-use locksim_analysis::Run;
-use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
-use locksim_check::query::{CheckQuery, Length};
-use locksim_check::text::Remark;
-use locksim_check::text::form::plot_words;
-use locksim_params::Query;
-use locksim_view::Resource;
-use locksim_view::diagram::Shape;
 
 use super::AT_WORK;
 use super::requests::PlotOf;
-use crate::app::shared::browser;
-use crate::app::shared::canvas::{paint, theme};
-use crate::app::shared::worker::Replies;
+use locksim_analysis::Run;
+use crate::app::browser;
+use crate::app::browser::canvas::{paint, use_theme};
+use crate::app::tasks::worker::WorkerResource;
+use locksim_params::Query;
+use locksim_check::query::{CheckQuery, Length};
+use locksim_view::diagram::Shape;
+use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
+use locksim_check::text::Remark;
+use locksim_check::text::form::plot_words;
 
 /// What a canvas shows.
 struct Drawn {
@@ -32,7 +32,7 @@ fn Drawing(
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let (figure, canvas) = (NodeRef::<Figure>::new(), NodeRef::<Canvas>::new());
-    let (width, theme) = (RwSignal::new(0), theme());
+    let (width, theme) = (RwSignal::new(0), use_theme());
     let width_now = Memo::new(move |_| f64::from(width.get()));
     Effect::new(move || {
         if let Some(figure) = figure.get() {
@@ -61,7 +61,7 @@ fn Drawing(
 /// The same events with the present and the proposed settings, on one time scale.
 #[component]
 pub fn Figures(shown: Vec<Remark>, caption: String, guards: Resource) -> impl IntoView {
-    let run = |it: &Remark| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.params);
+    let run = |it: &Remark| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.run());
     let runs = StoredValue::new(shown.iter().map(run).collect::<Vec<Run>>());
     let figure = |(place, Remark { text, query }): (usize, Remark)| {
         let draw = move |width| {
@@ -84,13 +84,12 @@ pub fn Figures(shown: Vec<Remark>, caption: String, guards: Resource) -> impl In
 #[component]
 pub fn Plots(query: CheckQuery) -> impl IntoView {
     let is_open = RwSignal::new(false);
-    let replies = Replies::to(Memo::new(move |_| is_open.get().then_some(PlotOf(query))));
-    let points = replies.latest;
+    let replies = WorkerResource::new(Memo::new(move |_| is_open.get().then_some(PlotOf(query))));
     let figure = move |of: Length| {
         let draw = move |width| {
             Some(Drawn {
                 height: PLOT_HEIGHT,
-                shapes: plot(&points.get()?.reply, of, &query, width),
+                shapes: plot(&replies.latest()?.reply, of, &query, width),
             })
         };
         view! { <Drawing label=format!("{}: it grows with the lease.", plot_words(of).title) draw /> }
@@ -98,7 +97,7 @@ pub fn Plots(query: CheckQuery) -> impl IntoView {
     view! {
         <details on:toggle:target=move |event| is_open.set(event.target().open())>
             <summary>"Other leases, as a plot"</summary>
-            <Show when=move || points.read().is_some() fallback=move || view! { <p>{move || replies.status(AT_WORK)}</p> }>
+            <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(AT_WORK)}</p> }>
                 <div class="figures">{[Length::Freeze, Length::Wait].map(figure)}</div>
                 <p class="small">"The dot is the lease that we propose or keep. A deadline grows with the lease."</p>
             </Show>

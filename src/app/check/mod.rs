@@ -8,16 +8,16 @@ pub mod requests;
 
 use std::collections::BTreeMap;
 
+use leptos::prelude::*;
+
+use crate::app::browser;
+use crate::app::tasks::worker::WorkerResource;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::form::{Form, Missing};
 use answer::{Causes, Explained};
 use fields::Fields;
 use finder::Finder;
-use leptos::prelude::*;
-use locksim_check::query::CheckQuery;
-use locksim_check::text::form::{Form, Missing};
 use requests::AnswerTo;
-
-use super::shared::browser;
-use super::shared::worker::Replies;
 
 /// What stands in the place of an answer until it has come.
 const AT_WORK: &str = "Checking …";
@@ -69,14 +69,14 @@ impl Check {
 
     /// Goes to another check, as a step of the history.
     fn open(self, link: &str) {
-        browser::set_address(link, true);
+        browser::set_query_string(link, true);
         self.load(link);
     }
 
     /// Takes the value of one field.
     fn change(self, query: CheckQuery, typed: Option<&'static str>) {
         if query != self.query.get_untracked() {
-            browser::set_address(
+            browser::set_query_string(
                 &query.print(),
                 typed.is_none() || typed != self.typed.get_value(),
             );
@@ -101,7 +101,7 @@ pub fn CheckPage() -> impl IntoView {
     on_cleanup(move || moved.remove());
     Effect::new(move || browser::set_theme(check.query.read().theme));
     let asked = Memo::new(move |_| check.asked().map(AnswerTo));
-    let answers = Replies::to(asked);
+    let answers = WorkerResource::new(asked);
     let current = Signal::derive(move || answers.current());
     let headline = move || current.get().map(|it| it.reply.headline.clone());
     let notice = |text: String| view! { <p class="notice">{text}</p> };
@@ -133,12 +133,12 @@ fn show_answer() {
 
 /// The last answer that has come. One for an earlier input is greyed out, and cannot be used.
 #[component]
-fn Latest(check: Check, answers: Replies<AnswerTo>) -> impl IntoView {
+fn Latest(check: Check, answers: WorkerResource<AnswerTo>) -> impl IntoView {
     let is_stale = Signal::derive(move || answers.current().is_none());
     view! {
         <p class="progress" hidden=move || !is_stale.get()>{move || answers.status(AT_WORK)}</p>
         <div aria-busy=move || is_stale.get().to_string() inert=is_stale>
-            {move || answers.latest.get().map(|answer| view! { <Explained check answer /> })}
+            {move || answers.latest().map(|answer| view! { <Explained check answer /> })}
         </div>
     }
 }

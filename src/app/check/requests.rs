@@ -1,10 +1,9 @@
 //! What the page of the check asks a worker.
 
 use locksim_check::adviser::{Tradeoff, advise, tradeoffs};
+use crate::app::tasks::worker::Request;
 use locksim_check::query::CheckQuery;
 use locksim_check::text::Answer;
-
-use crate::app::shared::worker::Request;
 
 /// A reader who types a number is not asked about each of its digits.
 const TYPING: u32 = 200;
@@ -18,7 +17,7 @@ impl Request for AnswerTo {
     const NAME: &'static str = "answer";
     const DEBOUNCE: u32 = TYPING;
 
-    fn link(&self) -> String {
+    fn query_string(&self) -> String {
         self.0.print()
     }
 
@@ -36,7 +35,7 @@ impl Request for PlotOf {
     const NAME: &'static str = "plot";
     const DEBOUNCE: u32 = 0;
 
-    fn link(&self) -> String {
+    fn query_string(&self) -> String {
         self.0.print()
     }
 

@@ -1,32 +1,22 @@
 //! Grades the answer in the address, and shows the result.
 
+use std::time::Duration;
+
 use leptos::prelude::*;
-use locksim_params::Query;
+
+use crate::app::components::caption::PlayButton;
+use crate::app::context::use_timeline;
+use crate::app::state::run::RunState;
+use crate::app::state::url::UrlState;
+use crate::app::tasks::requests::PENDING_TEXT;
+use crate::app::tasks::slices::run_in_slices;
 use locksim_view::course::{Exercise, Grade, Grading};
+use locksim_params::ResolvedQuery;
 
-use crate::app::shared::background::{Background, Bar, Task, TaskState};
-use crate::app::shared::caption::PlayButton;
-use crate::app::shared::page::Page;
-use crate::app::shared::requests::AT_WORK;
+type Answer = (&'static Exercise, ResolvedQuery);
 
-type Answer = (&'static Exercise, Query);
-
-/// A grading, with the answer that it is about.
-impl Task for (Answer, Grading) {
-    type Input = Answer;
-
-    fn begin(answer: &Answer) -> Self {
-        (*answer, Grading::new(answer.0, &answer.1))
-    }
-
-    fn advance(&mut self, steps: u64) -> bool {
-        self.1.advance(steps)
-    }
-
-    fn progress(&self) -> f64 {
-        self.1.progress()
-    }
-}
+/// How long an edited answer must stay unchanged before its search starts.
+const DEBOUNCE: Duration = Duration::from_millis(150);
 
 /// What is known of a grade without a search.
 #[derive(Clone, PartialEq)]
@@ -38,11 +28,11 @@ enum Known {
 }
 
 impl Known {
-    fn of(page: Page, (exercise, link): Answer) -> Known {
+    fn of(run: RunState, (exercise, link): Answer) -> Known {
         match Grading::new(exercise, &link) {
             Grading::Done(grade) => Known::Grade(grade),
             Grading::Attacking(attack) => {
-                let scene = page.scene.get();
+                let scene = run.scene();
                 let grade = attack.grade_by(&scene.run, &scene.verdict);
                 grade.map_or(Known::AwaitsScene, |it| Known::Grade(it.into()))
             }
@@ -57,30 +47,46 @@ pub struct Grader {
     /// `None` while a search or a long run is under way.
     pub grade: Memo<Option<Grade>>,
     needs_search: Signal<bool>,
-    search: RwSignal<TaskState>,
+    /// The progress of the search, from 0 to 1.
+    progress: RwSignal<f64>,
 }
 
 impl Grader {
-    /// Follows the address, and puts the attack on a defence into the picture.
-    pub fn new(page: Page) -> Grader {
+    /// Grades the answer in the query, and displays the attack on a defense in the timeline.
+    pub fn new(url: UrlState, run: RunState) -> Grader {
         let answer = Memo::new(move |_| {
-            let query = page.query.get();
+            let query = url.query();
             Some((Exercise::numbered(query.view.exercise).ok()?, query))
         });
         // Most answers need no search. Their grade keeps up with a drag.
-        let known = Memo::new(move |_| answer.get().map(|answer| Known::of(page, answer)));
+        let known = Memo::new(move |_| answer.get().map(|answer| Known::of(run, answer)));
         let needs_search = Signal::derive(move || *known.read() == Some(Known::NeedsSearch));
-        let work = Background::<(Answer, Grading)>::new(answer.into(), needs_search);
+        let (searched, progress) = (RwSignal::new(None::<(Answer, Grade)>), RwSignal::new(0.0));
+        let searched_grade = move |answer| {
+            searched.get().filter(|(graded, _)| *graded == answer).map(|(_, grade)| grade)
+        };
+        Effect::new(move |previous: Option<()>| {
+            let Some(answer) = answer.get().filter(|_| needs_search.get()) else { return };
+            if untrack(|| searched_grade(answer)).is_some() {
+                return;
+            }
+            progress.set(0.0);
+            let delay = previous.map_or(Duration::ZERO, |()| DEBOUNCE);
+            let grading = Grading::new(answer.0, &answer.1);
+            run_in_slices(delay, grading, Grading::advance, move |grading, _| {
+                match grading.grade() {
+                    Some(grade) => searched.set(Some((answer, grade))),
+                    None => progress.set(grading.progress()),
+                }
+            });
+        });
         let grade = Memo::new(move |_| match known.get()? {
             Known::Grade(grade) => Some(*grade),
             Known::AwaitsScene => None,
-            Known::NeedsSearch => {
-                let answer = answer.get()?;
-                work.with(|(about, grading)| grading.grade().filter(|_| *about == answer))?
-            }
+            Known::NeedsSearch => searched_grade(answer.get()?),
         });
-        Effect::new(move || page.attack.set(grade.get().and_then(|grade| grade.attack)));
-        Grader { grade, needs_search, search: work.state }
+        Effect::new(move || run.set_attack(grade.get().and_then(|grade| grade.attack)));
+        Grader { grade, needs_search, progress }
     }
 
     pub fn is_solved(self) -> bool {
@@ -90,23 +96,24 @@ impl Grader {
 
 /// The grade, or the caption while the run plays.
 #[component]
-pub fn ResultStrip(page: Page, grader: Grader, children: Children) -> impl IntoView {
-    let says = Memo::new(move |_| match (&page.sight.get().moment, grader.grade.get()) {
+pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
+    let timeline = use_timeline();
+    let says = Memo::new(move |_| match (&timeline.frame().playhead, grader.grade.get()) {
         (Some(moment), _) => (moment.caption.clone(), String::new()),
         (None, Some(grade)) => (grade.title, grade.reason),
         (None, None) if grader.needs_search.get() => {
             ("The search attacks the lock …".into(), String::new())
         }
-        (None, None) => (AT_WORK.into(), String::new()),
+        (None, None) => (PENDING_TEXT.into(), String::new()),
     });
     view! {
         <div class="strip">
-            <PlayButton page />
+            <PlayButton />
             <div class="say" aria-live="polite">
                 <p class="cap">{move || says.get().0}</p>
                 <p class="why">{move || says.get().1}</p>
                 <Show when=move || grader.grade.read().is_none() && grader.needs_search.get()>
-                    <Bar state=grader.search label="How much is searched" />
+                    <progress max="1" prop:value=grader.progress aria-label="How much is searched"></progress>
                 </Show>
             </div>
             {children()}

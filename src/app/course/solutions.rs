@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
-use locksim_params::Query;
-use locksim_view::course::EXERCISES;
 
-use crate::app::shared::browser;
+use crate::app::browser;
+use locksim_view::course::EXERCISES;
+use locksim_params::Query;
 
 /// The query of a solution for each solved exercise, by its number.
 #[derive(Clone, Copy)]
@@ -36,7 +36,7 @@ impl Solutions {
 
     /// The solution to an exercise.
     pub fn get(self, number: u8) -> Option<Query> {
-        self.0.with(|all| all.get(&number).map(|link| Query::parse(link).0))
+        self.0.with(|all| all.get(&number).map(|link| *Query::parse(link).0))
     }
 
     /// Keeps a solution, in place of an earlier one.
@@ -53,7 +53,7 @@ impl Solutions {
 #[component]
 pub fn HandIn(solutions: Solutions) -> impl IntoView {
     let links = move || {
-        let address = browser::link();
+        let address = browser::url();
         let page = address.split(['?', '#']).next().unwrap_or_default();
         // The folders on a student's disk are private, and of no use to a teacher.
         let page = if page.starts_with("http") { page } else { "exercises.html" };

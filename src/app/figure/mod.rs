@@ -2,42 +2,46 @@
 
 pub mod commands;
 
+use locksim_params::Keyword;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use locksim_analysis::quiz::Puzzle;
-use locksim_params::Query;
-use locksim_view::diagram::Place;
 use serde_json::json;
 
-use super::shared::panels::Panels;
-use super::shared::requests::FollowUpTo;
-use super::shared::worker::Replied;
-use super::shared::{browser, panels};
-use super::{Story, open};
+use locksim_analysis::quiz::Puzzle;
+use crate::app::browser;
+use crate::app::components::panels::toolbar::{Toolbar, has_toolbar};
+use crate::app::components::run_view::{RunView, init_page};
+use crate::app::context::{use_quiz, use_run, use_url};
+use crate::app::tasks::requests::FollowUpRequest;
+use crate::app::tasks::worker::Response;
+use locksim_params::{Query, ResolvedQuery};
+use locksim_view::diagram::Place;
 
 /// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
 /// and the button stays as it is.
 #[derive(Clone)]
-pub struct Prepared(Arc<Replied<FollowUpTo>>);
+pub struct Prepared(Arc<Response<FollowUpRequest>>);
 
 impl Prepared {
     /// Works it out.
     #[cfg(feature = "ssr")]
-    pub fn of(query: &Query) -> Prepared {
-        use super::shared::worker::Request as _;
+    pub fn of(query: &ResolvedQuery) -> Prepared {
+        use crate::app::tasks::worker::Request as _;
 
-        let request = FollowUpTo(query.params.settled());
-        Prepared(Replied { request, reply: FollowUpTo::reply(&request.link()) }.into())
+        let request = FollowUpRequest(*query.run());
+        Prepared(
+            Response { request, reply: FollowUpRequest::reply(&request.query_string()) }.into(),
+        )
     }
 
     /// Reads it from the static figure in the page, if there is one.
     pub fn of_page() -> Option<Prepared> {
         let figure = browser::find("[data-follow-up]")?;
         let request =
-            FollowUpTo(Query::parse(&figure.get_attribute("data-shown")?).0.params.settled());
+            FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
         let reply = serde_json::from_str(&figure.get_attribute("data-follow-up")?).ok()?;
-        Some(Prepared(Replied { request, reply }.into()))
+        Some(Prepared(Response { request, reply }.into()))
     }
 }
 
@@ -49,31 +53,31 @@ pub fn Figure(
     /// The follow-up of the static figure.
     prepared: Option<Prepared>,
 ) -> impl IntoView {
-    let page = open(&query, Place::Embedded);
+    init_page(&query, Place::Embedded);
+    commands::listen(query);
+    let (url, run, quiz) = (use_url(), use_run(), use_quiz());
     let follow_up = prepared.as_ref().and_then(|it| serde_json::to_string(&it.0.reply).ok());
-    page.follow_ups.latest.set(prepared.map(|it| it.0));
+    run.follow_ups().preload(prepared.map(|it| it.0));
     // Components look only once at the controls that they have, so other controls get new ones.
-    let controls = move || [page.query.get().view.controls.print()];
+    let controls = move || [url.query().view.controls.print()];
     let headline = move || {
-        let would_tell =
-            page.question().is_some() || page.is_veiled.get() || page.scenes.is_pending.get();
-        (!would_tell).then(|| page.scene.get().run.trace.outcome.class().word())
+        let would_tell = quiz.open_question().is_some() || url.is_client_view() || run.is_pending();
+        (!would_tell).then(|| run.scene().run.trace.outcome.class().word())
     };
     let answer = move || {
-        let asked = page.asked.get()?;
-        let Puzzle { subject, right, .. } = asked.question.puzzle;
-        let given = asked.given?;
+        let (question, given) = quiz.answered()?;
+        let Puzzle { subject, right, .. } = question.puzzle;
         let [answer, right] = [given, right].map(|answer| answer.word(subject));
-        let run = Query::from(page.query.get().params).print();
-        let detail = json!({ "query": run, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
+        let query = url.run().print();
+        let detail = json!({ "query": query, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
     // The script beside the figure tells the page around it.
     view! {
-        <div class="embed" data-shown=move || page.query.get().print() data-headline=headline data-answer=answer data-follow-up=follow_up>
+        <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer data-follow-up=follow_up>
             <For each=controls key=Clone::clone let:_controls>
-                <Story page />
-                {panels::has_any(page).then(|| view! { <Panels page  /> })}
+                <RunView />
+                {has_toolbar(url).then(|| view! { <Toolbar /> })}
             </For>
         </div>
     }

@@ -1,40 +1,43 @@
 //! A small figure that plays a run beside a text.
 
 use leptos::prelude::*;
-use locksim_params::Query;
-use locksim_view::diagram::{Place, Story};
 
-use crate::app::shared::caption::PlayButton;
-use crate::app::shared::page::Page;
-use crate::app::shared::stage::Stage;
+use crate::app::components::caption::{PlayButton, caption_text, shows_violation};
+use crate::app::components::timeline::Stage;
+use crate::app::context;
+use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
+use locksim_params::ResolvedQuery;
+use locksim_view::diagram::{Place, Story};
 
 /// A run, told in a sentence and shown in a small picture.
 #[component]
 pub fn Live(
     /// Which run, as a link has it.
     #[prop(into)]
-    run: Signal<Query>,
+    query: Signal<ResolvedQuery>,
     /// Whether the end of another run is played as soon as it is shown.
     #[prop(optional)]
     plays: bool,
 ) -> impl IntoView {
-    let page = Page::new(&run.get_untracked().print(), Place::Beside);
+    context::provide(&query.get_untracked().print(), Place::Beside);
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (timeline, playback) = (use_timeline(), use_playback());
     Effect::new(move |has_shown: Option<()>| {
-        let run = run.get();
-        page.player.show_whole_run();
-        page.query.set(run);
+        let query = query.get();
+        player.show_whole_run();
+        url.set(*query);
         if plays && has_shown.is_some() {
-            page.play(Story::decisive);
+            playback.play(Story::decisive);
         }
     });
-    let link = move || ["?", &page.query.get().print()].concat();
+    let link = move || ["?", &url.query().print()].concat();
 
     view! {
-        <p class="told">{move || page.sentence()} " " <a href=link>"Show above"</a></p>
-        <Stage page />
-        <div class="strip" class:bad=move || page.tells_harm()>
-            <PlayButton page />
-            <p class="cap" aria-live="polite">{move || page.caption()}</p>
+        <p class="told">{move || run.sentence()} " " <a href=link>"Show above"</a></p>
+        <Stage />
+        <div class="strip" class:bad=move || shows_violation(run, player, timeline)>
+            <PlayButton />
+            <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
         </div>
     }
 }

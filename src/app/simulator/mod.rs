@@ -1,17 +1,18 @@
 //! The main page: the simulator, and the sections below it.
 
-pub mod lesson;
-pub mod live;
-pub mod present;
-pub mod sections;
+mod live;
+mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
-use locksim_view::diagram::Place;
 
-use super::shared::caption::Printed;
-use super::shared::panels::Panels;
-use super::{Story, open};
+use crate::app::browser;
+use crate::app::components::caption::PrintedUrl;
+use crate::app::components::lesson::Summary;
+use crate::app::components::panels::toolbar::Toolbar;
+use crate::app::components::run_view::{RunView, init_page};
+use crate::app::context::{use_lesson, use_player, use_presenter, use_quiz};
+use locksim_view::diagram::Place;
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
 #[component]
@@ -19,17 +20,37 @@ pub fn Simulator(
     /// The text after the question mark.
     query: String,
 ) -> impl IntoView {
-    let page = open(&query, Place::Page);
-    sections::follow(page);
-    let shows_summary = move || page.player.now.get().shows_summary;
+    init_page(&query, Place::Page);
+    sections::follow();
+    let (player, quiz, lesson) = (use_player(), use_quiz(), use_lesson());
+    let shows_summary = move || player.progress().shows_summary;
     view! {
-        <Story page />
-        <Show when=shows_summary><lesson::Summary page /></Show>
-        <Show when=move || page.is_presented.get()><present::SlideControls page /></Show>
+        <RunView />
+        <Show when=shows_summary><Summary /></Show>
+        <Show when=move || lesson.is_presenting()><SlideControls /></Show>
         // They would tell the answer.
-        <div hidden=move || page.question().is_some() || page.is_presented.get() || shows_summary()>
-            <Panels page />
+        <div hidden=move || quiz.open_question().is_some() || lesson.is_presenting() || shows_summary()>
+            <Toolbar />
         </div>
-        <Printed page />
+        <PrintedUrl />
+    }
+}
+
+/// On-screen slide navigation, for devices without a keyboard.
+#[component]
+fn SlideControls() -> impl IntoView {
+    let presenter = use_presenter();
+    // In full screen, the browser handles Escape itself and sends no key event.
+    browser::listen(&document(), "fullscreenchange", move |_| {
+        if document().fullscreen_element().is_none() {
+            presenter.leave();
+        }
+    });
+    view! {
+        <nav class="slides" aria-label="Slides">
+            <button class="txt" aria-label="Previous moment" title="Left arrow, PageUp" on:click=move |_| presenter.back()>"←"</button>
+            <button class="txt" aria-label="Next moment" title="Right arrow, PageDown, Space" on:click=move |_| presenter.forward()>"→"</button>
+            <button class="txt" aria-label="Stop presenting" title="Escape" on:click=move |_| presenter.leave()>"×"</button>
+        </nav>
     }
 }

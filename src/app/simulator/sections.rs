@@ -1,69 +1,67 @@
 //! The sections below the simulator are static HTML: the article and the table.
 //! The program replaces a section when a reader first uses it.
 
+use locksim_params::Keyword;
 use leptos::prelude::*;
-use locksim_check::query::CheckQuery;
-use locksim_params::{Inquiry, Params, Query, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
 use super::live::Live;
-use crate::app::lazy::{Chunk, load};
-use crate::app::shared::browser;
-use crate::app::shared::page::Page;
+use crate::app::browser;
+use crate::app::context::{ContextBridge, use_navigator, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::lazy::views::{Chunk, load};
+use crate::app::state::url::UrlState;
+use locksim_params::{Inquiry, Params, Query, ResolvedQuery, ThemeChoice};
 
 /// The small figures beside the article that show runs of their own by now.
-type Figures = StoredValue<Vec<(Element, RwSignal<Query>)>, LocalStorage>;
+type Figures = StoredValue<Vec<(Element, RwSignal<ResolvedQuery>)>, LocalStorage>;
 
 /// Connects these sections with the simulator above them.
-pub fn follow(page: Page) {
+pub fn follow() {
+    let (url, navigator, contexts) = (use_url(), use_navigator(), expect_context());
     Effect::new(move || {
-        take_over_table(page);
-        follow_old_address(page);
-        follow_theme(page);
+        take_over_table(url, contexts);
+        follow_old_address(url);
+        follow_theme(url);
         let figures: Figures = StoredValue::new_local(Vec::new());
         let pressed = window_event_listener(leptos::ev::click, move |event| {
-            follow_link(page, figures, &event);
+            follow_link(navigator, figures, &event);
         });
         on_cleanup(move || pressed.remove());
     });
 }
 
-/// The address of the check for the lock of a run.
-pub fn check_link(run: &Params) -> String {
-    ["check.html?", &CheckQuery::of_run(run).print()].concat()
-}
-
 /// Earlier releases had the reader's own lock on this page.
-fn follow_old_address(page: Page) {
-    let (query, location) = (page.query.get_untracked(), window().location());
+fn follow_old_address(url: UrlState) {
+    let (query, location) = (url.query_untracked(), window().location());
     let has_anchor = location.hash().is_ok_and(|it| ["#own", "#which"].contains(&it.as_str()));
     if has_anchor || query.view.ask.is_some_and(|it| it.inquiry == Inquiry::Lease) {
-        let _ = location.replace(&check_link(&query.params));
+        let _ = location.replace(&untrack(|| url.checker_url()));
     }
 }
 
 /// Lets readers choose the colours of the page.
-fn follow_theme(page: Page) {
+fn follow_theme(url: UrlState) {
     let list = document().get_element_by_id("theme").and_then(|it| it.dyn_into().ok());
     let Some(list): Option<web_sys::HtmlSelectElement> = list else {
         return;
     };
     let shown = list.clone();
     Effect::new(move || {
-        let theme = page.query.get().view.theme;
+        let theme = url.query().view.theme;
         shown.set_value(if theme == ThemeChoice::Auto { "" } else { theme.word() });
     });
     let chosen = list.clone();
     browser::listen(&list, "change", move |_| {
         let theme = ThemeChoice::from_word(&chosen.value()).unwrap_or(ThemeChoice::Auto);
-        page.set_view(|view| view.theme = theme);
+        url.update_view(|view| view.theme = theme);
     });
 }
 
 /// Replaces the static table with its component once a reader uses it, or once it comes into view
 /// and does not fit the run any more.
-fn take_over_table(page: Page) {
+fn take_over_table(url: UrlState, contexts: ContextBridge) {
     const ID: &str = "table";
     let Some(place) = document().get_element_by_id(ID).and_then(|it| it.dyn_into().ok()) else {
         return;
@@ -72,7 +70,7 @@ fn take_over_table(page: Page) {
     let is_fetched = StoredValue::new(false);
     let fetch = {
         let place = place.clone();
-        move || load(Chunk::ServiceTable, place.clone(), page, is_fetched)
+        move || load(Chunk::ServiceTable, place.clone(), contexts, is_fetched)
     };
     for event in ["change", "click"] {
         let (table, fetch) = (place.clone(), fetch.clone());
@@ -83,7 +81,7 @@ fn take_over_table(page: Page) {
                 cell.filter(|_| is_static && browser::is_plain_click(event.unchecked_ref()))
             {
                 event.prevent_default();
-                // `show` presses it again when the chunk is there.
+                // The click is replayed when the chunk is there.
                 let _ = cell.set_attribute("aria-busy", "true");
             }
             fetch();
@@ -91,14 +89,14 @@ fn take_over_table(page: Page) {
     }
     let is_near = browser::is_visible(ID);
     Effect::new(move || {
-        if is_near.get() && page.query.get().params != Params::default() {
+        if is_near.get() && url.query().params != Params::default() {
             fetch();
         }
     });
 }
 
 /// Shows the run of a link without loading the page anew: in the small figure beside it, or above.
-fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
+fn follow_link(navigator: Navigator, figures: Figures, event: &MouseEvent) {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     let link =
         target.and_then(|it| it.closest("a[href^='?']:not(.grid a[data-id])").ok().flatten());
@@ -113,12 +111,12 @@ fn follow_link(page: Page, figures: Figures, event: &MouseEvent) {
         browser::mark_current(pair.as_ref(), &link);
         return show_beside(figures, figure, query);
     }
-    page.follow(query);
-    browser::go_to_run();
+    navigator.open(*query);
+    browser::scroll_to_run();
 }
 
 /// Shows a run in a small figure, which plays its end.
-fn show_beside(figures: Figures, figure: Element, query: Query) {
+fn show_beside(figures: Figures, figure: Element, query: ResolvedQuery) {
     let known = figures.with_value(|figures| {
         figures.iter().find(|(other, _)| *other == figure).map(|(_, run)| *run)
     });
@@ -129,6 +127,6 @@ fn show_beside(figures: Figures, figure: Element, query: Query) {
     let run = RwSignal::new(Query::parse(&before).0);
     figure.set_text_content(None);
     figures.update_value(|figures| figures.push((figure.clone(), run)));
-    mount_to(figure.unchecked_into(), move || view! { <Live run plays=true /> }).forget();
+    mount_to(figure.unchecked_into(), move || view! { <Live query=run plays=true /> }).forget();
     run.set(query);
 }

@@ -1,17 +1,21 @@
 //! Every lock in every scenario: what becomes of the data without a check, and with one.
 
+use locksim_params::Keyword;
+use locksim_model::Setup;
+use std::time::Duration;
+
 use leptos::prelude::*;
-use locksim_analysis::table::{Classes, best_check, column, has_usual_lengths, rows, settings};
+
+use super::live::Live;
+use locksim_analysis::table::{self, Classes, best_check, column, has_usual_lengths, rows};
+use crate::app::browser;
+use crate::app::context::use_url;
+use crate::app::tasks::slices::run_in_slices;
+use locksim_params::{Params, Resolved, Scenario};
 use locksim_model::{OutcomeClass, Policy, ServiceKind};
-use locksim_params::{Params, Query, Scenario};
 use locksim_view::text::{
     capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
 };
-
-use super::live::Live;
-use crate::app::shared::browser;
-use crate::app::shared::page::Page;
-use crate::app::shared::time_slicing::{STEPS, Slices};
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [
@@ -41,14 +45,15 @@ struct Cell {
 
 /// The table, with the other settings of the run above.
 #[component]
-pub fn ServiceTable(page: Page) -> impl IntoView {
+pub fn ServiceTable() -> impl IntoView {
+    let url = use_url();
     // Somebody may have chosen before the program was there.
-    let chosen = browser::chosen("check").and_then(|place| place.parse().ok());
+    let chosen = browser::selected_value("check").and_then(|place| place.parse().ok());
     let check = RwSignal::new(chosen.unwrap_or(0_usize));
     // What the table itself goes through makes no difference to it.
     let params = Memo::new(move |_| {
         let Params { service, scenario, storage, faults, .. } = Params::default();
-        Params { service, scenario, storage, faults, ..page.query.get().params }
+        Params { service, scenario, storage, faults, ..url.query().params }
     });
     let shown = RwSignal::new(None);
     let table = move || tables(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0, shown);
@@ -88,9 +93,8 @@ impl Cell {
         if self.is_checked { second(self.service, params, check) } else { Policy::Any }
     }
 
-    fn query(self, params: &Params, check: Option<Policy>) -> Query {
-        settings(
-            &column(params, self.service).into(),
+    fn run(self, params: &Params, check: Option<Policy>) -> Resolved {
+ table::cell(&column(params, self.service),
             self.service,
             self.scenario,
             self.storage(params, check),
@@ -123,18 +127,16 @@ fn tables(
 }
 
 /// Fills in how the runs end: short ones at once, and the rest in slices, until the table is replaced.
-fn simulate(runs: Vec<Params>, found: Found) {
+fn simulate(runs: Vec<Setup>, found: Found) {
     let mut classes = Classes::new(runs);
     let is_more = classes.advance(AT_ONCE);
     found.set(classes.found().into());
     if is_more {
-        StoredValue::new_local(Slices::of(move || {
-            let is_more = classes.advance(STEPS);
+        run_in_slices(Duration::ZERO, classes, Classes::advance, move |classes, _| {
             if classes.found().len() > found.read_untracked().len() {
                 found.set(classes.found().into());
             }
-            is_more
-        }));
+        });
     }
 }
 
@@ -145,27 +147,27 @@ fn table(
     check: Option<Policy>,
     shown: RwSignal<Option<Cell>>,
     found: Found,
-    runs: &mut Vec<Params>,
+    runs: &mut Vec<Setup>,
 ) -> impl IntoView + use<> {
     let mut field = |cell: Cell| {
         let Cell { service, .. } = cell;
-        let (column, storage, settled) =
-            (column(params, service), cell.storage(params, check), cell.query(params, check));
+        let (column, storage, run) =
+            (column(params, service), cell.storage(params, check), cell.run(params, check));
         let word = check_word(storage);
-        if settled.params.storage != storage {
+        if run.params().storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
-        if settled.params.lease != column.lease {
+        if run.params().lease != column.lease {
             return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
         }
         let place = runs.len();
-        runs.push(settled.params);
+        runs.push(*run.setup());
         let class = Memo::new(move |_| found.read().get(place).copied().map(class_name));
         let name = move || class.get().unwrap_or("working it out");
         let with: String =
             if storage == Policy::Any { word.into() } else { format!("with {word}") };
         let label = move || format!("{}, {with}: {}", service_name(service), name());
-        let link = ["?", &settled.print()].concat();
+        let link = ["?", &run.print()].concat();
         let press = move |event: web_sys::MouseEvent| {
             if browser::is_plain_click(&event) {
                 event.prevent_default();
@@ -191,8 +193,8 @@ fn table(
             let fields = services.iter().map(pair).collect_view();
             let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
             let run = move || shown.get().filter(is_here).map(|cell| {
-                let run = Signal::stored(cell.query(&params, check));
-                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><Live run /></figure></td></tr> }
+                let run = Signal::stored(cell.run(&params, check).into());
+                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><Live query=run /></figure></td></tr> }
             });
             view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> {run} }
         })

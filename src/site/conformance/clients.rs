@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use locksim_conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
 use locksim_model::{ServiceKind, WorkloadKind};
-use locksim_params::Params;
+use locksim_params::Resolved;
 use locksim_params::library::Library;
 use locksim_view::text::service_name;
 
@@ -20,20 +20,20 @@ pub struct ClientRuns<'a> {
 
 struct ComparedCase<'a> {
     case: &'a Case,
-    params: Params,
+    run: Resolved,
     model: Prediction,
 }
 
 /// The services that have runs.
 pub fn services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
-    cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.params().service)
+    cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.resolved().setup().service.kind())
 }
 
 impl<'a> ClientRuns<'a> {
     pub fn of(cases: &'a [Case]) -> ClientRuns<'a> {
         let compare = |case: &'a Case| {
-            let params = case.params();
-            ComparedCase { case, params, model: Prediction::of(&params, case.seconds) }
+            let run = case.resolved();
+            ComparedCase { case, run, model: Prediction::of(run.setup(), case.seconds) }
         };
         ClientRuns { cases: cases.iter().filter(|it| !it.runs.is_empty()).map(compare).collect() }
     }
@@ -66,12 +66,12 @@ fn score(cases: &[ComparedCase]) -> (usize, usize) {
 
 impl ComparedCase<'_> {
     fn client(&self) -> &'static str {
-        self.params.library().map_or(service_name(self.params.service), |it| it.name)
+        self.run.params().library().map_or(service_name(self.run.setup().service.kind()), |it| it.name)
     }
 
     fn messages(&self) -> BTreeSet<&str> {
         // The first run with a message stands for all. The rest of its line varies.
-        let all = self.params.library().into_iter().flat_map(|library| library.messages);
+        let all = self.run.params().library().into_iter().flat_map(|library| library.messages);
         all.filter_map(|message| self.case.line_with(message)).collect()
     }
 

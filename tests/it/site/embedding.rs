@@ -22,14 +22,6 @@ fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 }
 
 #[test]
-fn the_element_knows_which_keys_are_switches() {
-    let switches = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
-    // The last one is the old name of `storage=fencing`.
-    let names: Vec<&str> = switches.map(|key| key.name).chain(["fencing"]).collect();
-    assert_eq!(between(SCRIPTS[0], "value || (/^(", ")$/"), names.join("|"));
-}
-
-#[test]
 fn the_guide_and_the_documents_name_every_key_attribute_and_event() {
     let keys = KEYS.iter().map(|key| key.name).chain([COMPARE]);
     let attributes = ATTRIBUTES.iter().map(|attribute| attribute.name);

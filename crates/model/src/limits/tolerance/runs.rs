@@ -6,7 +6,7 @@ use crate::limits::worst_case::{A, B, MICROSECOND, aligned, slowest, with_shared
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::SLOWEST_SEED;
 use crate::setup::{ClientSetup, Renewing, Setup, Vigilance};
-use crate::time::{Duration, Time};
+use crate::time::Time;
 use crate::world::World;
 
 /// Returns the runs with each behavior that a client of `lock` has, first and last in the queue, and

@@ -1,0 +1,263 @@
+//! Wrappers for browser APIs. Unless documented otherwise, they must not be called during
+//! prerendering.
+
+pub mod canvas;
+pub mod clipboard;
+pub mod download;
+
+use locksim_params::Keyword;
+use gloo_events::{EventListener, EventListenerOptions};
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen::closure::Closure;
+use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
+
+use locksim_params::ThemeChoice;
+
+/// Returns the query string of the current URL.
+pub fn query_string() -> String {
+    window().location().search().unwrap_or_default()
+}
+
+/// Returns the document's base URL, or an empty string during prerendering. For the custom element
+/// and for saved files, this is the URL of the site.
+pub fn url() -> String {
+    match cfg!(not(feature = "ssr")) {
+        true => document().base_uri().ok().flatten().unwrap_or_default(),
+        false => String::new(),
+    }
+}
+
+/// Sets the URL's query string, either pushing a history entry or replacing the current one.
+pub fn set_query_string(query: &str, push: bool) {
+    // With a `<base>`, the query would resolve against the site's URL instead of this document's.
+    if find("base").is_some() {
+        return;
+    }
+    let url = if query.is_empty() {
+        window().location().pathname().unwrap_or_default()
+    } else {
+        ["?", query].concat()
+    };
+    if let Ok(history) = window().history() {
+        let index = history_index();
+        // This fails in a document without its own URL, where the run should still change.
+        let _ = if push {
+            history.push_state_with_url(&(index + 1).into(), "", Some(&url))
+        } else {
+            history.replace_state_with_url(&index.into(), "", Some(&url))
+        };
+    }
+}
+
+/// Returns the number of edits that can be undone, which is stored in each history entry.
+pub fn history_index() -> u32 {
+    let state = window().history().and_then(|it| it.state()).ok();
+    state.and_then(|it| it.as_f64()).unwrap_or_default() as u32
+}
+
+/// Undoes or redoes an edit by moving through the history.
+pub fn undo(is_redo: bool) {
+    if let Ok(history) = window().history() {
+        // Going back from the first entry would leave the page.
+        let _ = match is_redo {
+            true => history.forward(),
+            false if history_index() > 0 => history.back(),
+            false => Ok(()),
+        };
+    }
+}
+
+/// Captures the pointer for the event's current target, and focuses that element.
+pub fn capture_pointer(event: &web_sys::PointerEvent) {
+    event.prevent_default();
+    let target = event.current_target().and_then(|it| it.dyn_into::<web_sys::HtmlElement>().ok());
+    if let Some(target) = target {
+        let _ = target.set_pointer_capture(event.pointer_id());
+        let _ = target.focus();
+    }
+}
+
+/// Selects the content of a clicked input, so that typing replaces it.
+pub fn select_number(input: &web_sys::HtmlInputElement) {
+    if input.selection_start() == input.selection_end() {
+        input.select();
+    }
+}
+
+/// Returns whether a text field has the focus.
+pub fn is_typing() -> bool {
+    let focused = document().active_element();
+    focused.is_some_and(|it| it.matches("input[type=text]:not([readonly]), textarea") == Ok(true))
+}
+
+/// Returns the first element that matches a selector.
+pub fn find(selector: &str) -> Option<Element> {
+    document().query_selector(selector).ok().flatten()
+}
+
+/// Returns the container of the timeline.
+pub fn stage() -> Option<Element> {
+    find(".stage")
+}
+
+/// Scrolls an element into view, if it is not visible.
+pub fn reveal(selector: &str) {
+    if let Some(element) = find(selector) {
+        let options = web_sys::ScrollIntoViewOptions::new();
+        options.set_block(web_sys::ScrollLogicalPosition::Nearest);
+        element.scroll_into_view_with_scroll_into_view_options(&options);
+    }
+}
+
+/// Focuses an element, which also scrolls to it.
+pub fn focus(selector: &str) {
+    if let Some(element) = find(selector) {
+        let _ = element.unchecked_into::<web_sys::HtmlElement>().focus();
+    }
+}
+
+/// Scrolls to the simulator at the top of the page, and focuses its play button.
+pub fn scroll_to_run() {
+    focus("#simulator .play");
+    // The timeline is sticky, so scrolling to it would not reveal the start of the simulator.
+    reveal("#simulator .strip");
+    reveal(".chapter");
+}
+
+/// Scrolls the timeline to the top of the viewport if the panel below it would be mostly hidden.
+pub fn reveal_panel() {
+    /// The minimum visible height of a panel, in pixels.
+    const MIN_VISIBLE: f64 = 200.0;
+    let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
+    if let Some(toolbar) = find(".quiet")
+        && toolbar.get_bounding_client_rect().bottom() + MIN_VISIBLE > height
+        && let Some(stage) = stage()
+    {
+        stage.scroll_into_view();
+    }
+}
+
+/// Returns the value of a prerendered `<select>` by name, or `None` during prerendering.
+pub fn selected_value(name: &str) -> Option<String> {
+    if cfg!(feature = "ssr") {
+        return None;
+    }
+    let select = find(&format!("select[name={name}]"))?;
+    select.dyn_into::<web_sys::HtmlSelectElement>().ok().map(|select| select.value())
+}
+
+/// Returns a signal of whether an element is in the viewport, updated until the current reactive
+/// owner is cleaned up.
+pub fn is_visible(id: &'static str) -> Signal<bool> {
+    let is_visible = RwSignal::new(false);
+    Effect::new(move || {
+        let callback = Closure::<dyn Fn(_)>::new(move |entries: Vec<IntersectionObserverEntry>| {
+            is_visible.set(entries.last().is_some_and(IntersectionObserverEntry::is_intersecting));
+        });
+        let observer = IntersectionObserver::new(callback.as_ref().unchecked_ref());
+        if let (Some(element), Ok(observer)) = (document().get_element_by_id(id), observer) {
+            observer.observe(&element);
+            let owned = StoredValue::new_local((observer, callback));
+            on_cleanup(move || owned.with_value(|(observer, _)| observer.disconnect()));
+        }
+    });
+    is_visible.into()
+}
+
+/// Observes an element's size until the current reactive owner is cleaned up.
+pub fn on_resize(element: &Element, callback: impl Fn() + 'static) {
+    let callback = Closure::<dyn Fn()>::new(callback);
+    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
+        observer.observe(element);
+        let owned = StoredValue::new_local((observer, callback));
+        on_cleanup(move || owned.with_value(|(observer, _)| observer.disconnect()));
+    }
+}
+
+/// Adds an event listener until the current reactive owner is cleaned up. It uses the capture
+/// phase, so it also receives events of descendants that do not bubble.
+pub fn listen(
+    target: &web_sys::EventTarget,
+    event: &'static str,
+    callback: impl Fn(&web_sys::Event) + 'static,
+) {
+    let options =
+        EventListenerOptions { passive: false, ..EventListenerOptions::run_in_capture_phase() };
+    StoredValue::new_local(EventListener::new_with_options(target, event, options, callback));
+}
+
+/// Makes `link` the only element in `within` that has `aria-current`.
+pub fn mark_current(within: Option<&Element>, link: &Element) {
+    let links = within.and_then(|it| it.query_selector_all("[aria-current]").ok());
+    for index in 0..links.as_ref().map_or(0, web_sys::NodeList::length) {
+        let other = links.as_ref().and_then(|links| links.get(index));
+        if let Some(other) = other.and_then(|it| it.dyn_into::<Element>().ok()) {
+            let _ = other.remove_attribute("aria-current");
+        }
+    }
+    let _ = link.set_attribute("aria-current", "true");
+}
+
+/// Returns the `data-id` of the focused control, if it is inside `container`.
+pub fn focused_in(container: &Element) -> Option<String> {
+    document().active_element().filter(|it| container.contains(Some(it)))?.get_attribute("data-id")
+}
+
+/// Focuses the control with this `data-id`, unless another element has the focus.
+pub fn focus_in(container: &Element, id: &str) {
+    let has_no_focus = document().active_element().is_none_or(|it| it.tag_name() == "BODY");
+    if let Some(control) = control(container, id).filter(|_| has_no_focus) {
+        let _ = control.focus();
+    }
+}
+
+/// Finds a control by its `data-id`.
+pub fn control(container: &Element, id: &str) -> Option<web_sys::HtmlElement> {
+    container.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
+}
+
+/// Returns whether a click is a primary click without a modifier for a new tab or window.
+pub fn is_plain_click(event: &web_sys::MouseEvent) -> bool {
+    event.button() == 0 && !event.ctrl_key() && !event.meta_key() && !event.shift_key()
+}
+
+/// Applies a theme. `Auto` follows the system preference.
+pub fn set_theme(theme: ThemeChoice) {
+    let Some(root) = document().document_element() else {
+        return;
+    };
+    let _ = match theme {
+        ThemeChoice::Auto => root.remove_attribute("data-theme"),
+        ThemeChoice::Light | ThemeChoice::Dark => root.set_attribute("data-theme", theme.word()),
+    };
+    // Canvases have to repaint.
+    if let Ok(event) = web_sys::Event::new("lock-simulator:theme") {
+        let _ = window().dispatch_event(&event);
+    }
+}
+
+/// Returns the media query for a dark system theme.
+pub fn dark_scheme() -> Option<web_sys::MediaQueryList> {
+    window().match_media("(prefers-color-scheme: dark)").ok().flatten()
+}
+
+/// Returns whether the effective theme is dark.
+pub fn is_dark() -> bool {
+    let root = document().document_element();
+    match root.and_then(|root| root.get_attribute("data-theme")).as_deref() {
+        Some(theme) => theme == ThemeChoice::Dark.word(),
+        None => dark_scheme().is_some_and(|media| media.matches()),
+    }
+}
+
+/// Returns the milliseconds since the page started loading.
+pub fn now() -> f64 {
+    window().performance().map_or(0.0, |performance| performance.now())
+}
+
+/// Returns whether the user prefers reduced motion.
+pub fn prefers_reduced_motion() -> bool {
+    let media = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+    media.is_some_and(|media| media.matches())
+}

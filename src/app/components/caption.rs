@@ -1,0 +1,163 @@
+//! The caption bar below the timeline.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::next_button::NextButton;
+use locksim_analysis::quiz::Answer;
+use crate::app::browser;
+use crate::app::context::{
+    use_lesson, use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
+};
+use crate::app::state::player::PlayerState;
+use crate::app::state::run::RunState;
+use crate::app::state::timeline::TimelineState;
+use locksim_params::View;
+use locksim_view::diagram::{Place, Question};
+use locksim_model::Time;
+use locksim_view::text::quiz::{answer_name, feedback};
+use locksim_view::text::{Verdict, intro};
+
+/// The URL of the main page, relative to an embedded figure.
+const SIMULATOR_URL: &str = "../?";
+
+const PLAY: &str = "M4 2l14 8-14 8z";
+const PAUSE: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
+const REPLAY: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
+
+/// The caption or verdict, with the play button, the next button and any quiz answers.
+#[component]
+pub fn Caption() -> impl IntoView {
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (quiz, lesson, timeline) = (use_quiz(), use_lesson(), use_timeline());
+    let shows_whole_run = move || player.progress().elapsed.is_none();
+    let question = move || quiz.open_question().filter(|_| shows_whole_run() && !run.is_pending());
+    let class = move || if shows_violation(run, player, timeline) { "strip bad" } else { "strip" };
+    let feedback =
+        move || quiz.answered().map(|(question, answer)| feedback(&question.puzzle, answer));
+    let why = move || match feedback() {
+        _ if run.is_pending() => String::new(),
+        Some(feedback) => feedback,
+        None if shows_whole_run() && question().is_none() => verdict(run, player).reason,
+        // The main page already displays the premise above the timeline.
+        None if shows_whole_run() && url.place() == Place::Embedded => {
+            intro(url.run().setup().workload.kind()).into()
+        }
+        None if shows_whole_run() && url.place() == Place::Page && !lesson.is_presenting() => {
+            "To ask somebody else, send them the address of this page.".into()
+        }
+        None => String::new(),
+    };
+    view! {
+        <div class=class>
+            <PlayButton />
+            <div class="say" aria-live="polite">
+                <p class="cap">{move || caption_text(run, player, timeline)}</p>
+                <p class="why" class:feedback=move || feedback().is_some()>{why}</p>
+            </div>
+            <NextButton />
+            {move || question().map(|question| view! { <Answers question /> })}
+            {(url.place() == Place::Embedded).then(|| view! { <SimulatorLink /> })}
+        </div>
+    }
+}
+
+/// Returns the caption at the playback position, or the verdict's title for the whole run.
+pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState) -> String {
+    match (run.status(), &timeline.frame().playhead) {
+        (Some(status), _) => status.into(),
+        (None, Some(playhead)) => playhead.caption.clone(),
+        (None, None) => verdict(run, player).title,
+    }
+}
+
+/// Returns whether the caption reports a violation.
+pub fn shows_violation(run: RunState, player: PlayerState, timeline: TimelineState) -> bool {
+    !run.is_pending()
+        && match &timeline.frame().playhead {
+            Some(playhead) => playhead.tells_loss,
+            None => verdict(run, player).is_bad,
+        }
+}
+
+fn verdict(run: RunState, player: PlayerState) -> Verdict {
+    player.progress().verdict_override.unwrap_or_else(|| run.scene().verdict.clone())
+}
+
+/// A button for each answer to a question.
+#[component]
+fn Answers(question: Arc<Question>) -> impl IntoView {
+    let navigator = use_navigator();
+    let subject = question.puzzle.subject;
+    let answer = move |&answer: &Answer| {
+        let on_click = move |_| {
+            navigator.answer_quiz(answer);
+            browser::focus("#simulator .play");
+        };
+        view! { <button data-id=answer.word(subject) on:click=on_click>{answer_name(answer, subject)}</button> }
+    };
+    view! { <div class="answers">{question.puzzle.answers.iter().map(answer).collect_view()}</div> }
+}
+
+/// A link from an embedded figure to the same run on the main page.
+#[component]
+fn SimulatorLink() -> impl IntoView {
+    let (url, player, timeline) = (use_url(), use_player(), use_timeline());
+    let href = move || {
+        let mut query = *url.query();
+        query.view = View { quiz: query.view.quiz, ..query.view.whole() };
+        if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead) {
+            query.view.t = playhead.now.since(Time::ZERO);
+        }
+        [SIMULATOR_URL, &query.print()].concat()
+    };
+    view! {
+        <a class="whole" data-id="whole" href=href target="_blank" rel="noopener" title="Open this run in the full simulator">
+            <svg viewBox="0 0 20 20" role="img" aria-label="Open this run in the full simulator">
+                <path d="M8 4H4v12h12v-4M11 3h6v6M17 3l-8 8"></path>
+            </svg>
+        </a>
+    }
+}
+
+/// The URL of the run, displayed only in print.
+#[component]
+pub fn PrintedUrl() -> impl IntoView {
+    let (url, quiz) = (use_url(), use_quiz());
+    let href = move || {
+        url.track();
+        browser::url()
+    };
+    let is_spoiler = move || quiz.open_question().is_some() || url.is_client_view();
+    view! { <p class="printed" hidden=move || href().is_empty() || is_spoiler()>"This run: " {href}</p> }
+}
+
+/// The button that plays, pauses or replays the run.
+#[component]
+pub fn PlayButton() -> impl IntoView {
+    let (url, player, playback) = (use_url(), use_player(), use_playback());
+    let state = move || {
+        let progress = player.progress();
+        if progress.is_playing {
+            ("Pause", PAUSE)
+        } else if progress.elapsed.is_none() && progress.has_played {
+            ("Play again", REPLAY)
+        } else {
+            ("Play the story", PLAY)
+        }
+    };
+    let on_click = move |_| {
+        playback.toggle();
+        // A short viewport cannot fit both the timeline and this button. An embedded figure must
+        // not scroll its host page.
+        if url.place() == Place::Page && player.progress_untracked().is_playing {
+            browser::reveal(".stage");
+        }
+    };
+    view! {
+        <button class="play" data-id="play" aria-label=move || state().0 on:click=on_click>
+            <svg viewBox="0 0 20 20" aria-hidden="true"><path d=move || state().1></path></svg>
+        </button>
+    }
+}

@@ -1,0 +1,86 @@
+//! The lesson's chapter heading, takeaway and summary.
+
+use leptos::prelude::*;
+
+use crate::app::context::{use_lesson, use_player};
+use locksim_view::course::{NUMBERED, Position, TAKEAWAYS};
+
+fn step_url(step: Position) -> String {
+    ["?", step.stop().link].concat()
+}
+
+/// The chapter title, with a back link and the list of chapters.
+#[component]
+pub fn ChapterHeading() -> impl IntoView {
+    let lesson = use_lesson();
+    let last = Memo::new(move |last| lesson.step().or(last.copied()).unwrap_or_default());
+    // From a custom run, the back link returns to the last lesson step.
+    let back = move || lesson.step().map_or(Some(last.get()), Position::previous);
+    let number_label = move || match lesson.step().and_then(Position::number) {
+        Some(number) => format!("{number} of {NUMBERED}"),
+        None => "Lesson".into(),
+    };
+    view! {
+        <div class="chapter">
+            <a data-id="back" hidden=move || back().is_none() href=move || back().map(step_url) aria-label="Back in the lesson" title="Back in the lesson">"←"</a>
+            <button data-id="chapters" popovertarget="chapters" title="All chapters">{number_label}</button>
+            " "
+            <h2>{move || lesson.step().map_or("Your own run", |it| it.chapter().title)}</h2>
+        </div>
+        <ChapterList />
+    }
+}
+
+/// The popover that lists all chapters.
+#[component]
+fn ChapterList() -> impl IntoView {
+    let (player, lesson) = (use_player(), use_lesson());
+    let chapter = move |first: Position| {
+        let is_current =
+            move || lesson.step().is_some_and(|it| it.chapter().id == first.chapter().id);
+        view! {
+            <li class:further=first.number().is_none()>
+                <a href=step_url(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
+            </li>
+        }
+    };
+    let overview = NodeRef::<leptos::html::Nav>::new();
+    let close = move |_| drop(overview.get_untracked().map(|it| it.hide_popover()));
+    view! {
+        <nav id="chapters" popover aria-label="Chapters" node_ref=overview on:click=close>
+            <ol class="contents">{Position::beginnings().map(chapter).collect_view()}</ol>
+            <button class="txt line" data-id="summary" on:click=move |_| player.show_summary()>"Three things to remember"</button>
+        </nav>
+    }
+}
+
+/// The takeaway of the current lesson step, if any.
+#[component]
+pub fn Takeaway() -> impl IntoView {
+    let lesson = use_lesson();
+    view! { <p class="lesson">{move || lesson.step().map(|it| it.stop().point)}</p> }
+}
+
+/// The lesson summary, with links to further material.
+#[component]
+pub fn Summary() -> impl IntoView {
+    let player = use_player();
+    let takeaways = TAKEAWAYS.map(|(claim, why)| view! { <li><b>{claim}</b> " " {why}</li> });
+    let chapter_link = |first: Position| {
+        let [title, hint] = first.stop().button;
+        view! { <a class="act" href=step_url(first)>{title} " " <small>{hint}</small></a> }
+    };
+    view! {
+        <section class="summary">
+            <h2 tabindex="-1">"Three things to remember"</h2>
+            <ol>{takeaways}</ol>
+            <p class="row">{Position::beginnings().skip(NUMBERED).map(chapter_link).collect_view()}</p>
+            <p class="row">
+                <button class="txt line" on:click=move |_| player.show_whole_run()>"Back to the run"</button>
+                <a href="exercises.html">"Try the exercises"</a>
+                <a href="check.html">"Check your own lock"</a>
+                <a href="?">"Begin again"</a>
+            </p>
+        </section>
+    }
+}

@@ -1,0 +1,41 @@
+//! The button that skips to the end of playback, or takes the next step afterward.
+
+use leptos::prelude::*;
+
+use crate::app::context::{use_lesson, use_next_step, use_player, use_quiz, use_run, use_url};
+use locksim_check::next_step::Button;
+
+/// A single button for both purposes, so that it keeps the focus when playback ends.
+#[component]
+pub fn NextButton() -> impl IntoView {
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (quiz, lesson, next_step) = (use_quiz(), use_lesson(), use_next_step());
+    let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
+    let label = Memo::new(move |_| match lesson.step() {
+        _ if !shows_whole_run.get() => Button::new("Skip to the end", ""),
+        Some(step) => {
+            let [title, hint] = step.next().map_or(["What to remember", ""], |it| it.stop().button);
+            Button::new(title, hint)
+        }
+        None if url.is_client_view() => Button::new("Lift the veil", "see what really happened"),
+        None => match run.follow_ups().recent() {
+            Some(follow_up) => follow_up.reply.button.clone(),
+            None if run.follow_ups().has_failed() => {
+                Button::new("What next?", "press to try again")
+            }
+            None => Button::new("What next?", "working it out …"),
+        },
+    });
+    Effect::new(move || next_step.replay_deferred());
+    view! {
+        <button
+            data-id="next"
+            class=move || if shows_whole_run.get() { "act" } else { "act skip" }
+            hidden=move || shows_whole_run.get() && (quiz.open_question().is_some() || url.is_read_only())
+            on:click=move |_| next_step.advance()
+        >
+            <span>{move || label.get().says}</span>
+            <small>{move || label.get().how}</small>
+        </button>
+    }
+}

@@ -1,0 +1,322 @@
+//! The fault editor panel.
+
+mod overlay;
+mod search;
+
+use locksim_model::search::Bounds;
+use leptos::prelude::*;
+
+use locksim_analysis::editor::{
+    FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
+};
+use crate::app::browser;
+use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::panels::Panel;
+use crate::app::state::url::Change;
+use locksim_params::{Kind, Resolved, Value, faults, ranges};
+use locksim_model::{Duration, Extent, Fault, Node, Time};
+use locksim_view::text::editor::{beginning_name, victim_name, what_happens};
+use overlay::Overlay;
+use search::Search;
+
+/// The state shared by the fault list and the timeline overlay.
+#[derive(Clone, Copy)]
+struct Editor {
+    navigator: Navigator,
+    /// The faults of the run, with their resolved times.
+    times: Memo<FaultTimes>,
+    /// The validation errors of the last input.
+    errors: RwSignal<Vec<String>>,
+}
+
+impl Editor {
+    fn apply(self, change: Change, run: Resolved) {
+        self.errors.set(Vec::new());
+        self.navigator.edit(change, |now| *now = *run.params());
+    }
+
+    /// Changes one field of the fault at `index`.
+    fn edit(self, change: Change, index: usize, word: Word) {
+        self.apply(change, self.times.with_untracked(|times| reworded(times, index, word)));
+    }
+
+    /// Adds a fault, unless the limit is reached.
+    fn add(self, fault: Fault) {
+        if let Some(run) = self.times.with_untracked(|times| times.with(fault)) {
+            self.apply(Change::Step, run);
+        }
+    }
+
+    /// Returns the fields of the fault at `index`.
+    fn sentence(self, index: usize) -> Option<Sentence> {
+        self.times.with(|times| sentence(times, index))
+    }
+}
+
+/// The editable list of faults.
+#[component]
+pub fn Faults(
+    /// The kinds and number of faults that an exercise allows.
+    #[prop(optional)]
+    bounds: Option<Bounds>,
+) -> impl IntoView {
+    let (url, player) = (use_url(), use_player());
+    let (panels, navigator) = (use_panels(), use_navigator());
+    let limited = move |times: FaultTimes| match bounds {
+        Some(Bounds { max_faults, kinds, .. }) => {
+            times.limited(max_faults.into(), |kind| kinds.contains(kind))
+        }
+        None => times,
+    };
+    let times = Memo::new(move |before: Option<&FaultTimes>| match before {
+        Some(before) if !panels.is_open(Panel::Faults) => before.clone(),
+        Some(_) | None => limited(FaultTimes::of(&url.run())),
+    });
+    // Faults are edited on the whole run.
+    Effect::new(move || {
+        if panels.is_open(Panel::Faults) {
+            player.show_whole_run();
+        }
+    });
+    let errors = RwSignal::new(Vec::new());
+    let editor = Editor { navigator, times, errors };
+    let count = Memo::new(move |_| times.with(|times| times.faults().count()));
+    let is_full = move || times.with(|times| times.with(next_fault(times)).is_none());
+    // Move the focus, because adding the last allowed fault disables or hides the button.
+    let add = move |_| {
+        editor.add(times.with_untracked(next_fault));
+        request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
+    };
+    view! {
+        <h2>"What goes wrong"</h2>
+        <ul class="faults">
+            <For each=move || 0..count.get() key=|&index| index let:index>
+                <FaultRow editor index />
+            </For>
+            <li hidden=move || { count.get() > 0 }>"Nothing goes wrong yet."</li>
+        </ul>
+        <ul class="complaints" role="alert" hidden=move || errors.with(Vec::is_empty)>
+            {move || errors.get().into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}
+        </ul>
+        <p class="row" hidden=move || bounds.is_some() && is_full()>
+            <button class="btn" disabled=is_full on:click=add>
+                "Add a fault"
+            </button>
+            <span class="small">"Or press a lane in the picture. Drag a fault or its ends to change it."</span>
+        </p>
+        {bounds.is_none().then(|| view! { <Search /> <AsText editor /> })}
+        <Overlay editor count />
+    }
+}
+
+/// One fault as an editable sentence.
+#[component]
+fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
+    let run = use_run();
+    let Editor { times, .. } = editor;
+    let fault = Memo::new(move |_| editor.sentence(index));
+    let who = move || fault.get().map(|fault| fault.who);
+    let all = move || times.with(victims);
+    let names = move || {
+        times.with(|times| {
+            all().into_iter().map(|who| victim_name(who, times.run().setup())).collect::<Vec<String>>()
+        })
+    };
+    let choose_who = move |chosen: usize| {
+        if let Some(&who) = all().get(chosen) {
+            editor.edit(Change::Step, index, Word::Who(who));
+        }
+    };
+    let happens = move || match who() {
+        Some(who) => times.with(|times| what_happens(who, times)),
+        None => Vec::new(),
+    };
+    let duration_range = move || match fault.get() {
+        Some(Sentence { extent: Extent::By(_), .. }) => ranges::JUMP,
+        Some(_) | None => ranges::FAULT,
+    };
+    let duration = move || fault.get().and_then(|fault| fault.extent.amount());
+    let joint = move || match fault.get().map(|fault| fault.extent) {
+        Some(Extent::For(_)) => " for ",
+        Some(Extent::By(_)) => " by ",
+        Some(Extent::Instant | Extent::Forever) | None => "",
+    };
+    // A fault has no effect if its target has already finished.
+    let late = move || {
+        let (Sentence { who, at, .. }, scene) = (fault.get()?, run.scene());
+        let (done, name) = match who {
+            Node::Client(client) => {
+                (scene.run.clients.get(client.index())?.over, client.to_string())
+            }
+            Node::Server(_) | Node::Storage => (scene.run.end, "Everybody".into()),
+        };
+        let is_late = at.is_none_or(|at| at > done);
+        is_late.then(|| format!(" {name} is done by then, so this changes nothing."))
+    };
+    let remove = move |_| {
+        editor.apply(Change::Step, times.with_untracked(|times| times.without(index)));
+    };
+    view! {
+        <li>
+            <span>
+                <Choice
+                    label="Who"
+                    words=Signal::derive(names)
+                    chosen=Signal::derive(move || {
+                        all().iter().position(|&one| Some(one) == who()).unwrap_or_default()
+                    })
+                    choose=choose_who
+                />
+                " "
+                <Choice
+                    label="What happens"
+                    words=Signal::derive(happens)
+                    chosen=Signal::derive(move || fault.get().map_or(0, |fault| fault.what))
+                    choose=move |what| editor.edit(Change::Step, index, Word::What(what))
+                />
+                " " <StartInput editor index fault />
+                {joint}
+                <span hidden=move || duration().is_none()>
+                    <SecondsInput
+                        editor
+                        label="How long, in seconds"
+                        value=Signal::derive(duration)
+                        range=move || duration_range().into_inner()
+                        enter=move |duration| editor.edit(Change::Step, index, Word::Length(duration))
+                    />
+                </span> "."
+                <small>{late}</small>
+            </span>
+            <button class="out" aria-label="Remove this fault" on:click=remove>"×"</button>
+        </li>
+    }
+}
+
+/// The start of a fault: either a time or a point in a client's work.
+#[component]
+fn StartInput(editor: Editor, index: usize, fault: Memo<Option<Sentence>>) -> impl IntoView {
+    let all = move || editor.times.with(|times| beginnings(times, index));
+    let chosen = Signal::derive(move || {
+        let anchor = fault.get().and_then(|fault| fault.anchor);
+        all().iter().position(|it| it.map(|(_, other)| other) == anchor).unwrap_or_default()
+    });
+    let words = Signal::derive(move || all().into_iter().map(beginning_name).collect());
+    let choose = move |index: usize| {
+        if let Some(beginning) = all().get(index) {
+            editor.edit(Change::Step, index, Word::Anchor(beginning.map(|(_, anchor)| anchor)));
+        }
+    };
+    view! {
+        <Choice label="When it begins" words chosen choose />
+        <span hidden=move || chosen.get() != 0>
+            " "
+            <SecondsInput
+                editor
+                label="When, in seconds"
+                value=Signal::derive(move || fault.get()?.at.map(|at| at.since(Time::ZERO)))
+                range=|| (Duration::ZERO, ranges::LATEST.since(Time::ZERO))
+                enter=move |at| editor.edit(Change::Step, index, Word::At(Time::ZERO + at))
+            />
+        </span>
+    }
+}
+
+/// A `<select>` whose options are identified by index.
+#[component]
+fn Choice(
+    label: &'static str,
+    words: Signal<Vec<String>>,
+    chosen: Signal<usize>,
+    choose: impl Fn(usize) + 'static,
+) -> impl IntoView {
+    let option = move |(index, word): (usize, String)| {
+        view! { <option value=index.to_string() selected=move || chosen.get() == index>{word}</option> }
+    };
+    let options = Memo::new(move |_| words.get());
+    view! {
+        <select
+            aria-label=label
+            prop:value=move || chosen.get().to_string()
+            on:change:target=move |event| {
+                if let Ok(index) = event.target().value().parse() {
+                    choose(index);
+                }
+            }
+        >
+            {move || options.get().into_iter().enumerate().map(option).collect_view()}
+        </select>
+    }
+}
+
+/// An input for a time or duration in seconds.
+#[component]
+fn SecondsInput(
+    editor: Editor,
+    label: &'static str,
+    value: Signal<Option<Duration>>,
+    /// The minimum and maximum value.
+    range: impl Fn() -> (Duration, Duration) + 'static,
+    enter: impl Fn(Duration) + 'static,
+) -> impl IntoView {
+    let printed = move || {
+        value
+            .get()
+            .map(|it| Kind::Seconds(ranges::FAULT).shown(Value::Length(it)))
+            .unwrap_or_default()
+    };
+    let unit =
+        move || Kind::Seconds(ranges::FAULT).unit(Value::Length(value.get().unwrap_or_default()));
+    let change = move |input: web_sys::HtmlInputElement| {
+        let (min, max) = range();
+        match Kind::Seconds(min..=max).parse_typed(&input.value()) {
+            Ok(value) => value.length().into_iter().for_each(&enter),
+            Err(why) => {
+                editor.errors.set(vec![format!("{label}: {why} It stays at {}.", untrack(printed))])
+            }
+        }
+        input.set_value(&untrack(printed));
+    };
+    view! {
+        <input
+            type="text"
+            inputmode="decimal"
+            autocomplete="off"
+            size="3"
+            aria-label=label
+            prop:value=printed
+            on:change:target=move |event| change(event.target())
+        />
+        {unit}
+    }
+}
+
+/// A text area with all faults in query string syntax.
+#[component]
+fn AsText(editor: Editor) -> impl IntoView {
+    let Editor { times, errors, .. } = editor;
+    let printed = move || times.with(|times| faults::print(&times.run().setup().faults));
+    let enter = move |text: String| {
+        let entries: Vec<&str> =
+            text.split([',', ' ', '\n']).filter(|entry| !entry.is_empty()).collect();
+        let setup = times.with_untracked(|times| *times.run().setup());
+        match faults::read(&entries.join(","), &setup) {
+            Ok(faults) => editor.apply(Change::Step, times.with_untracked(|it| it.with_faults(faults))),
+            Err(messages) => errors.set(messages),
+        }
+    };
+    view! {
+        <details>
+            <summary>"As text"</summary>
+            <textarea
+                rows="3"
+                spellcheck="false"
+                autocapitalize="off"
+                aria-label="All faults, with commas between"
+                prop:value=printed
+                on:change:target=move |event| enter(event.target().value())
+            ></textarea>
+            <p class="small">"Each is written as in "<code>{faults::allowed()}</code>"."</p>
+        </details>
+    }
+}

@@ -1,0 +1,305 @@
+//! The overlay for adding and dragging faults on the timeline.
+
+use leptos::portal::Portal;
+use leptos::prelude::*;
+
+use super::Editor;
+use locksim_analysis::editor::{Sentence, Word, pressed};
+use crate::app::browser;
+use crate::app::context::{use_drag, use_panels, use_player, use_timeline, use_url};
+use crate::app::state::drag::DragState;
+use crate::app::state::panels::Panel;
+use crate::app::state::timeline::TimelineState;
+use crate::app::state::url::{Change, UrlState};
+use locksim_params::{ranges, schema};
+use locksim_view::diagram::{Lane, Picture, nearest, slide};
+use locksim_model::{Duration, Extent, Node, ServerId, Time};
+use locksim_view::text::editor::{press_hint, victim_name, what_happens};
+use locksim_view::text::seconds;
+
+/// The granularity of dragging.
+const STEP: Duration = Duration::from_millis(100);
+
+/// The click targets on the lanes, and the drag targets on the faults.
+#[component]
+pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
+    let (player, panels) = (use_player(), use_panels());
+    let Editor { times, .. } = editor;
+    // The position and text of the tooltip that describes what a click would add.
+    let hint = RwSignal::new(None::<(f64, f64, String)>);
+    let is_shown =
+        Memo::new(move |_| panels.is_open(Panel::Faults) && player.progress().elapsed.is_none());
+    let lanes = Memo::new(move |_| {
+        let clients = times.with(|times| times.run().setup().client_ids().collect::<Vec<_>>());
+        let clients = clients.into_iter().map(Node::Client);
+        clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
+    });
+    let stage = browser::stage()?;
+    let ends = move || (0..count.get()).flat_map(|index| [(index, false), (index, true)]);
+    Some(view! {
+        <Portal mount=stage>
+            <div hidden=move || !is_shown.get()>
+                <For each=move || lanes.get() key=|&who| who let:who>
+                    <LaneTarget editor who hint />
+                </For>
+                <For each=move || 0..count.get() key=|&index| index let:index>
+                    <FaultBody editor index />
+                </For>
+                <For each=ends key=|&end| end let((index, is_end))>
+                    <FaultEdge editor index is_end />
+                </For>
+                {move || hint.get().map(|(x, y, text)| {
+                    view! { <div class="ghost" style=format!("left: {x}px; top: {y}px")>{text}</div> }
+                })}
+            </div>
+        </Portal>
+    })
+}
+
+/// Returns the lane of a client or of the lock service.
+fn lane(timeline: TimelineState, who: Node) -> Option<Lane> {
+    let frame = timeline.frame();
+    match who {
+        Node::Client(client) => frame.diagram.lanes.clients.get(client.index()).copied(),
+        Node::Server(_) => Some(frame.diagram.lanes.lock),
+        Node::Storage => None,
+    }
+}
+
+/// Returns the pointer's distance from the left edge of the diagram, in pixels.
+fn pointer_x(event: &web_sys::MouseEvent) -> f64 {
+    f64::from(event.client_x())
+        - browser::stage().map_or(0.0, |stage| stage.get_bounding_client_rect().left())
+}
+
+/// Returns the time at an x position, rounded to [`STEP`].
+fn time_at(timeline: TimelineState, x: f64) -> Time {
+    let at = timeline.axis_untracked().time(x - timeline.frame_untracked().diagram.left);
+    Time::ZERO + round_to_step(at.since(Time::ZERO))
+}
+
+/// Returns the x position of a time, clamped to the right edge so that it can be dragged back.
+fn x(diagram: &Picture, at: Time) -> f64 {
+    let axis = &diagram.axis;
+    diagram.left + axis.x(at.min(axis.end())).min(axis.width())
+}
+
+/// A drag of a fault or one of its edges, recorded as a single history entry.
+#[derive(Clone, Copy)]
+struct FaultDrag {
+    url: UrlState,
+    state: DragState,
+    timeline: TimelineState,
+    /// The pointer's x position while its button is down.
+    pointer: StoredValue<Option<f64>>,
+    /// Whether the axis is being extended on every animation frame.
+    is_growing: StoredValue<bool>,
+}
+
+impl FaultDrag {
+    fn new() -> FaultDrag {
+        FaultDrag {
+            url: use_url(),
+            state: use_drag(),
+            timeline: use_timeline(),
+            pointer: StoredValue::new(None),
+            is_growing: StoredValue::new(false),
+        }
+    }
+
+    fn begin(self, event: &web_sys::PointerEvent) {
+        browser::capture_pointer(event);
+        self.url.end_adjustment();
+        self.state.set_fault_axis(Some(self.timeline.axis_untracked().as_ref().clone()));
+        self.pointer.set_value(Some(pointer_x(event)));
+    }
+
+    /// Calls `apply` with the time under the pointer.
+    fn update(self, event: &web_sys::PointerEvent, apply: impl Fn(Time) + 'static) {
+        if self.pointer.get_value().is_none() {
+            return;
+        }
+        self.pointer.set_value(Some(pointer_x(event)));
+        apply(time_at(self.timeline, pointer_x(event)));
+        if !self.is_growing.get_value() {
+            self.grow(apply);
+        }
+    }
+
+    /// Extends the axis on every animation frame while the pointer stays at its right edge.
+    fn grow(self, apply: impl Fn(Time) + 'static) {
+        let pointer = self.pointer.try_get_value().flatten();
+        let grown = pointer.and_then(|x| {
+            self.timeline
+                .axis_untracked()
+                .grown_for(x - self.timeline.frame_untracked().diagram.left)
+        });
+        self.is_growing.try_set_value(grown.is_some());
+        if let Some((x, axis)) = pointer.zip(grown) {
+            self.state.set_fault_axis(Some(axis));
+            apply(time_at(self.timeline, x));
+            request_animation_frame(move || self.grow(apply));
+        }
+    }
+
+    fn end(self) {
+        self.pointer.set_value(None);
+        self.state.set_fault_axis(None);
+    }
+}
+
+fn round_to_step(time: Duration) -> Duration {
+    nearest(time, STEP, &ranges::FAULT)
+}
+
+/// A lane that adds a fault at the clicked time. Keyboard users have the button in the panel.
+#[component]
+fn LaneTarget(
+    editor: Editor,
+    who: Node,
+    hint: RwSignal<Option<(f64, f64, String)>>,
+) -> impl IntoView {
+    let timeline = use_timeline();
+    let Editor { times, .. } = editor;
+    let style = move || {
+        let (frame, lane) = (timeline.frame(), lane(timeline, who));
+        let (left, width) = (frame.diagram.left, frame.diagram.axis.width());
+        let Lane { top, height } = lane.unwrap_or(Lane { top: 0.0, height: 0.0 });
+        format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px")
+    };
+    let added = move |at| times.with_untracked(|times| pressed(times, who, at));
+    let on_move = move |event: web_sys::PointerEvent| {
+        let x = pointer_x(&event);
+        let at = time_at(timeline, x);
+        let text =
+            added(at).map(|fault| times.with_untracked(|it| press_hint(&fault, at, it.run().setup())));
+        let top = untrack(|| lane(timeline, who)).map_or(0.0, |lane| lane.top);
+        let half = text.as_ref().map_or(0.0, |text| text.len() as f64 * 4.0 + 9.0);
+        let x = x.min(untrack(|| timeline.width()) - half).max(half);
+        hint.set(text.map(|text| (x, top - 8.0, text)));
+    };
+    let on_click = move |event: web_sys::MouseEvent| {
+        hint.set(None);
+        if let Some(fault) = added(time_at(timeline, pointer_x(&event))) {
+            editor.add(fault);
+        }
+    };
+    view! {
+        <div
+            class="spot"
+            style=style
+            on:pointermove=on_move
+            on:pointerleave=move |_| hint.set(None)
+            on:click=on_click
+        ></div>
+    }
+}
+
+/// The body of a fault, which drags it to another time. Keyboard users move its start edge.
+#[component]
+fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
+    let timeline = use_timeline();
+    let fault = Memo::new(move |_| editor.sentence(index));
+    let style = move || {
+        let (fault, frame) = (fault.get()?, timeline.frame());
+        let (left, right) = (x(&frame.diagram, fault.at?), x(&frame.diagram, fault.end()?));
+        let (width, Lane { top, height }) = (right - left, lane(timeline, fault.who)?);
+        Some(format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px"))
+    };
+    // `offset` is the time from the start of the fault to the point where it was grabbed.
+    let (gesture, offset) = (FaultDrag::new(), StoredValue::new(Duration::ZERO));
+    let on_down = move |event: web_sys::PointerEvent| {
+        let from = fault.get_untracked().and_then(|fault| fault.at).unwrap_or_default();
+        gesture.begin(&event);
+        offset.set_value(time_at(timeline, pointer_x(&event)).since(from));
+    };
+    let apply = move |at: Time| {
+        let to = Time::ZERO + at.since(Time::ZERO + offset.get_value());
+        editor.edit(Change::Adjustment(schema::FAULTS.name), index, Word::At(to));
+    };
+    let on_move = move |event| gesture.update(&event, apply);
+    let on_up = move |_: web_sys::PointerEvent| gesture.end();
+    view! {
+        <div
+            class="middle"
+            hidden=move || style().is_none()
+            style=style
+            on:pointerdown=on_down
+            on:pointermove=on_move
+            on:pointerup=on_up
+            on:pointercancel=on_up
+        ></div>
+    }
+}
+
+/// The draggable start or end of a fault.
+#[component]
+fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
+    let (url, timeline) = (use_url(), use_timeline());
+    let Editor { times, .. } = editor;
+    let fault = Memo::new(move |_| editor.sentence(index));
+    let at = move || {
+        let fault = fault.get()?;
+        if is_end { fault.end() } else { fault.at }
+    };
+    let style = move || {
+        let left = x(&timeline.frame().diagram, at()?);
+        let Lane { top, height } = lane(timeline, fault.get()?.who)?;
+        Some(format!("left: {left}px; top: {top}px; height: {height}px"))
+    };
+    let label = move || {
+        let Some(Sentence { who, what, .. }) = fault.get() else {
+            return String::new();
+        };
+        times.with(|times| {
+            let what = what_happens(who, times).into_iter().nth(what).unwrap_or_default();
+            let end = if is_end { "How long" } else { "When" };
+            format!("{end}: {} {what}", victim_name(who, times.run().setup()))
+        })
+    };
+    let value = move || match fault.get() {
+        Some(Sentence { extent: Extent::For(duration), .. }) if is_end => duration,
+        Some(Sentence { at: Some(at), .. }) => at.since(Time::ZERO),
+        Some(_) | None => Duration::ZERO,
+    };
+    let set = move |to: Duration| {
+        let word = if is_end { Word::Length(to.max(STEP)) } else { Word::At(Time::ZERO + to) };
+        if to != untrack(value) {
+            editor.edit(Change::Adjustment(schema::FAULTS.name), index, word);
+        }
+    };
+    let gesture = FaultDrag::new();
+    let apply = move |to: Time| {
+        let from = fault.get_untracked().and_then(|fault| fault.at).filter(|_| is_end);
+        set(to.since(from.unwrap_or(Time::ZERO)));
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let steps = [STEP, STEP * 10];
+        if let Some(to) = slide(&event.key(), untrack(value), steps, &ranges::FAULT) {
+            event.prevent_default();
+            event.stop_propagation();
+            set(to);
+        }
+    };
+    let (_, max) = ranges::FAULT.into_inner();
+    view! {
+        <button
+            class="pull"
+            role="slider"
+            aria-label=label
+            aria-valuemin="0"
+            aria-valuemax=max.to_string()
+            aria-valuenow=move || value().to_string()
+            aria-valuetext=move || seconds(value())
+            hidden=move || at().is_none()
+            style=style
+            on:pointerdown=move |event| gesture.begin(&event)
+            on:pointermove=move |event| gesture.update(&event, apply)
+            on:pointerup=move |_| gesture.end()
+            on:pointercancel=move |_| gesture.end()
+            on:focus=move |_| url.end_adjustment()
+            on:blur=move |_| gesture.end()
+            on:keydown=on_key
+        ></button>
+    }
+}

@@ -1,0 +1,199 @@
+//! The search for faults that violate a property.
+
+use locksim_params::Keyword;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use locksim_model::search::{self, Bounds, FaultKinds};
+use crate::app::context::{use_navigator, use_panels, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::panels::Panel;
+use crate::app::state::url::{Change, UrlState};
+use crate::app::tasks::slices::run_in_slices;
+use locksim_params::{Ask, Inquiry, Resolved};
+use locksim_model::{FaultKind, Property};
+use locksim_view::text::search::{SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs};
+use locksim_view::text::{fault_names, property_clause};
+
+#[derive(Clone, Copy, PartialEq)]
+enum Status {
+    Idle,
+    Running,
+    Stopped,
+    Done,
+}
+
+/// A resumable search and its input.
+struct Job {
+    input: (Resolved, Bounds),
+    search: search::Search,
+}
+
+/// The most recently started search.
+type LastJob = StoredValue<Option<Job>, LocalStorage>;
+
+/// The search button, its result and its bounds.
+#[component]
+pub fn Search() -> impl IntoView {
+    let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
+    let run = Memo::new(move |_| url.run());
+    let defaults = Memo::new(move |_| Bounds::new(Property::worst(run.get().setup().workload.kind())));
+    let bounds = RwSignal::new(defaults.get_untracked());
+    Effect::watch(move || defaults.get(), move |defaults, _, _| bounds.set(*defaults), false);
+
+    let (status, progress) = (RwSignal::new(Status::Idle), RwSignal::new(0.0));
+    let job = LastJob::new_local(None);
+    // Closing the panel suspends the search.
+    Effect::new(move || {
+        if status.get() == Status::Running && panels.is_open(Panel::Faults) {
+            run_job(job, status, progress);
+        }
+    });
+    // Resumes the last search if its input is unchanged.
+    let start = move || {
+        let input = (run.get_untracked(), bounds.get_untracked());
+        if job.read_value().as_ref().is_none_or(|job| job.input != input) {
+            job.set_value(Some(Job { input, search: search::Search::within(input.0.search_space(input.1)) }));
+            progress.set(0.0);
+        }
+        status.set(Status::Running);
+    };
+    let is_running = move || status.get() == Status::Running;
+
+    // The query can request a search.
+    let error = RwSignal::new(None);
+    if let Some(ask) = url.query_untracked().view.ask.filter(|it| it.inquiry == Inquiry::Search) {
+        match ask.read() {
+            Ok(_) if ask.details().is_empty() => {}
+            Ok(asked) => bounds.set(asked),
+            Err(why) => error.set(Some(why)),
+        }
+        start();
+    }
+    let on_click = move |_| {
+        if untrack(is_running) {
+            return status.set(Status::Stopped);
+        }
+        error.set(None);
+        url.update_view(|view| view.ask = Ask::about(&bounds.get_untracked()));
+        start();
+    };
+    view! {
+        {move || error.get().map(|why| view! { <p class="notice" role="alert">{why}</p> })}
+        <p class="row">
+            <button class="btn" on:click=on_click>{move || if is_running() { "Stop" } else { "Find a fault that breaks this" }}</button>
+            <Show when=is_running><progress max="1" prop:value=progress aria-label="How much of it is searched"></progress></Show>
+            <span class="small">{move || bounds_in_short(&run.get().search_space(bounds.get()))}</span>
+        </p>
+        <div role="status">{move || result(url, navigator, job, status.get())}</div>
+        <details>
+            <summary>"What is searched"</summary>
+            <BoundsForm bounds />
+            <p class="small">{move || bounds_in_words(&run.get(), bounds.get())}</p>
+        </details>
+    }
+}
+
+/// Advances the search until it is done or the current reactive owner is cleaned up.
+fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
+    run_in_slices(
+        Duration::ZERO,
+        job,
+        |job, steps| job.write_value().as_mut().is_some_and(|job| job.search.advance(steps)),
+        move |job, is_done| {
+            progress.set(job.read_value().as_ref().map_or(0.0, |job| job.search.progress().part));
+            if is_done {
+                status.set(Status::Done);
+            }
+        },
+    );
+}
+
+/// The form that selects the property and the faults to search.
+#[component]
+fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
+    let url = use_url();
+    let set_property = move |word: String| {
+        if let Some(property) = Property::from_word(&word) {
+            bounds.update(|bounds| *bounds = bounds.looking_for(property));
+        }
+    };
+    let set_max_faults = move |text: String| {
+        if let Ok(max) = text.parse() {
+            bounds.update(|bounds| bounds.max_faults = max);
+        }
+    };
+    let violations = Property::SEARCHABLE.iter().map(|&one| {
+        let is_chosen = move || bounds.get().property == one;
+        let is_idle = move || !one.applies_to(url.run().setup().workload.kind()) && !is_chosen();
+        view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
+    });
+    let numbers = (0..=Bounds::MAX_FAULTS).map(|number| {
+        let is_chosen = move || bounds.get().max_faults == number;
+        let words = match number {
+            0 => "no fault".into(),
+            1 => "1 fault".into(),
+            more => format!("{more} faults"),
+        };
+        view! { <option value=number.to_string() selected=is_chosen>{words}</option> }
+    });
+    let possible = Memo::new(move |_| FaultKinds::possible(url.run().setup()));
+    let tick = move |kind: FaultKind| {
+        let is_in = move || bounds.get().kinds.contains(kind);
+        let tick =
+            move |is_in| bounds.update(|bounds| bounds.kinds = bounds.kinds.with(kind, is_in));
+        view! {
+            <label class="opt">
+                <input type="checkbox" prop:checked=is_in on:change:target=move |event| tick(event.target().checked()) />
+                <span>{fault_names(kind).noun}</span>
+            </label>
+        }
+    };
+    view! {
+        <p class="tale">
+            "Can it happen that "
+            <select aria-label="What to look for" on:change:target=move |event| set_property(event.target().value())>
+                {violations.collect_view()}
+            </select>
+            " with at most "
+            <select aria-label="How many faults" on:change:target=move |event| set_max_faults(event.target().value())>
+                {numbers.collect_view()}
+            </select>
+            "?"
+        </p>
+        <fieldset class="kinds">
+            <legend>"Faults that can come at any step"</legend>
+            {move || possible.get().iter().map(tick).collect_view()}
+        </fieldset>
+    }
+}
+
+/// Renders the result, as long as the current run is its input or its counterexample.
+fn result(
+    url: UrlState,
+    navigator: Navigator,
+    job: LastJob,
+    status: Status,
+) -> Option<impl IntoView + use<>> {
+    let ((run, bounds), result) = match status {
+        Status::Idle | Status::Running => None,
+        Status::Stopped | Status::Done => {
+            job.read_value().as_ref().map(|job| (job.input, job.search.result()))
+        }
+    }?;
+    let summary = SearchSummary::new(&run, bounds, &result);
+    let (shown, found) = (url.run(), summary.counterexample.map(|it| it.run));
+    if shown != run && Some(shown) != found {
+        return None;
+    }
+    let stopped = (status == Status::Stopped)
+        .then(|| format!("Stopped after {}. This is not final. ", runs(result.runs)));
+    let show = found.filter(|found| *found != shown).map(|found| {
+        let on_click = move |_| navigator.edit(Change::Step, |params| *params = *found.params());
+        view! { " " <button class="txt line" on:click=on_click>"Show this run"</button> }
+    });
+    Some(
+        view! { <p>{stopped} <b>{answer_word(summary.answer)}</b> ": " {summary.words} {show}</p> },
+    )
+}

@@ -1,0 +1,139 @@
+//! The panel with the less common settings.
+
+use leptos::either::{Either, EitherOf3};
+use leptos::prelude::*;
+
+use crate::app::components::sentence::{FieldError, set_key};
+use crate::app::context::{use_navigator, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::url::{Change, UrlState};
+use locksim_params::{KEYS, Key, Kind, changed_options, options, schema};
+use locksim_view::diagram::Place;
+use locksim_view::text::{renewal_meaning, service_name, settings};
+
+/// The settings that are not specific to a service, grouped under headings.
+static GROUPS: [(&str, &[&Key]); 4] = [
+    (
+        "What do the clients do?",
+        &[&schema::RENEW, &schema::CHECK, &schema::OBEY, &schema::AGAIN, &schema::WORK],
+    ),
+    (
+        "How do they keep the lock?",
+        &[&schema::INTERVAL, &schema::DEADLINE, &schema::HOLD, &schema::UNLOCK, &schema::SHUTDOWN],
+    ),
+    ("How many clients?", &[&schema::CLIENTS]),
+    ("The network", &[&schema::DOWN, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
+];
+
+/// Resets all settings that are not part of the sentence.
+fn reset(url: UrlState, navigator: Navigator) {
+    let keys: Vec<&Key> = changed_options(url.query_untracked().run()).collect();
+    navigator.edit(Change::Step, |params| {
+        keys.iter().for_each(|key| params.set(key, key.default()));
+    });
+}
+
+/// The settings that affect the current run.
+#[component]
+pub fn Options() -> impl IntoView {
+    let (url, navigator) = (use_url(), use_navigator());
+    // Memoized, so that the controls are recreated only when the list of settings changes.
+    let shown = Memo::new(move |_| {
+        let params = url.query().params;
+        let matters = |key: &&&Key| (key.matters)(&params);
+        let groups = GROUPS
+            .iter()
+            .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(matters))));
+        let is_grouped = |key: &&Key| GROUPS.iter().any(|(_, keys)| keys.contains(key));
+        let own: Vec<&Key> = options().filter(|key| !is_grouped(key)).collect();
+        let own = names(own.iter().filter(matters));
+        let own = (service_name(params.service).to_string(), own);
+        groups.chain([own]).filter(|(_, keys)| !keys.is_empty()).collect::<Vec<_>>()
+    });
+    let group = move |(name, keys): (String, Vec<&'static str>)| {
+        let keys = KEYS.iter().copied().filter(move |key| keys.contains(&key.name));
+        view! {
+            <section>
+                <h2>{name}</h2>
+                {keys.map(|key| view! { <Setting key /> }).collect_view()}
+            </section>
+        }
+    };
+    view! {
+        <div class="opts">{move || shown.get().into_iter().map(group).collect_view()}</div>
+        <p class="row">
+            <button class="txt line" hidden=move || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
+                "Back to the usual settings"
+            </button>
+            {(url.place() == Place::Page).then(|| view! {
+                <span><a href=move || url.checker_url()>"Check these settings"</a> ", with your own work, freeze and wait."</span>
+            })}
+        </p>
+    }
+}
+
+fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> {
+    keys.map(|key| key.name).collect()
+}
+
+/// A labeled control for one key.
+#[component]
+pub fn Setting(key: &'static Key) -> impl IntoView {
+    let (url, navigator) = (use_url(), use_navigator());
+    let name = key.label.unwrap_or(key.name);
+    let value = move || key.kind.shown((key.get)(&url.query()));
+    let class = move || {
+        if (key.get)(&url.query()) == key.default() { "opt" } else { "opt new" }
+    };
+    let set = move |word: String| set_key(navigator, Change::Step, key, &word);
+    let is_possible = move |word| {
+        let mut params = url.query().params;
+        key.kind.parse(word).into_iter().for_each(|value| params.set(key, value));
+        params.resolve().params().get(key) == params.get(key)
+    };
+    let error = FieldError::new();
+    let control = match key.kind {
+        Kind::Switch => EitherOf3::A(view! {
+            <input
+                type="checkbox"
+                prop:checked=move || value() == "on"
+                on:change:target=move |event| set(if event.target().checked() { "on" } else { "off" }.into())
+            />
+        }),
+        Kind::Choice(words) => {
+            let option = move |&word: &&'static str| {
+                view! {
+                    <option value=word disabled=move || !is_possible(word) selected=move || value() == word>{settings::choice(key.name, word)}</option>
+                }
+            };
+            EitherOf3::B(view! {
+                <select prop:value=value on:change:target=move |event| set(event.target().value())>
+                    {words.iter().map(option).collect_view()}
+                </select>
+            })
+        }
+        _ => EitherOf3::C(view! {
+            <input
+                type="text"
+                inputmode=if matches!(key.kind, Kind::SecondsOr(..) | Kind::IntegerOr(..)) { "text" } else { "decimal" }
+                autocomplete="off"
+                size="5"
+                prop:value=value
+                on:change:target=move |event| error.enter(key, &event.target())
+            />
+        }),
+    };
+    let unit = move || key.kind.unit((key.get)(&url.query()));
+    // A checkbox precedes its label, while other controls follow it.
+    let words = if matches!(key.kind, Kind::Switch) {
+        Either::Left(view! { {control} <span>{name}</span> })
+    } else {
+        Either::Right(view! { <span>{name}</span> {control} {unit} })
+    };
+    // The timeline does not show how the service's client library renews, so explain it here.
+    let meaning = (key.name == schema::RENEW.name).then_some(move || {
+        let meaning = renewal_meaning(&url.run());
+        view! { <p class="small">{meaning}</p> }
+    });
+    view! { <label class=class>{words}</label> {error.view()} {meaning} }
+}

@@ -1,0 +1,157 @@
+//! The panel that exports a run as a URL, an image or data, and imports saved runs.
+
+mod embed;
+mod gif;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::Blob;
+
+use crate::app::browser;
+use crate::app::browser::clipboard::copy;
+use crate::app::browser::download::{blob, download, png};
+use crate::app::context::{
+    use_navigator, use_panels, use_playback, use_player, use_run, use_timeline, use_url,
+};
+use crate::app::state::panels::Panel;
+use crate::app::state::url::Change;
+use locksim_params::{Query, ResolvedQuery, View};
+use locksim_view::diagram::{self, Place, Scene, Theme, export};
+use locksim_model::{Duration, Time};
+use embed::Embed;
+use gif::GifExport;
+
+/// An export format.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Format {
+    Png,
+    Svg,
+    Poster,
+    Json,
+    Log,
+}
+
+impl Format {
+    /// Each format with its button label and file extension.
+    const ALL: [(Format, &str, &str); 5] = [
+        (Format::Png, "Picture (PNG)", "png"),
+        (Format::Svg, "Picture (SVG)", "svg"),
+        (Format::Poster, "Picture with steps (SVG)", "steps.svg"),
+        (Format::Json, "All events (JSON)", "json"),
+        (Format::Log, "Steps (text)", "txt"),
+    ];
+
+    /// Creates the file. The error is a message for the user.
+    async fn make(self, scene: &Scene, query: &ResolvedQuery, run_url: &str) -> Result<Blob, &'static str> {
+        let (text, media_type) = match self {
+            Format::Png => return png(&diagram::plain(scene, None)).await,
+            Format::Svg => {
+                (diagram::file(&diagram::plain(scene, None), Theme::Light), "image/svg+xml")
+            }
+            Format::Poster => {
+                (diagram::file(&diagram::poster(scene, run_url), Theme::Light), "image/svg+xml")
+            }
+            Format::Json => (export::json(&scene.run, &query.print()), "application/json"),
+            Format::Log => (export::log(query, run_url), "text/plain;charset=utf-8"),
+        };
+        blob(text.as_bytes(), media_type)
+    }
+}
+
+/// The URL of the current run and playback position, and the export buttons.
+#[component]
+pub fn Share() -> impl IntoView {
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (panels, timeline) = (use_panels(), use_timeline());
+    let status = RwSignal::new(String::new());
+    let shown = Signal::derive(move || {
+                let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
+ url.query().edit(|query| query.view.t = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO)))
+    });
+    let run_url = move || export::address(&browser::url(), &shown.get());
+    let button = |(file, name, extension): (Format, &'static str, &'static str)| {
+        let save = move |_| {
+            let run_url = run_url();
+            spawn_local(async move {
+                let (scene, query) = (run.scene_untracked(), url.query_untracked());
+                let name = export::file_name(query.run(), extension);
+                status.set(match file.make(&scene, &query, &run_url).await {
+                    Ok(blob) => download(&name, &blob),
+                    Err(why) => why.into(),
+                });
+            });
+        };
+        view! { <button class="btn" on:click=save>{name}</button> }
+    };
+
+    let is_changing =
+        Signal::derive(move || player.progress().is_playing || !panels.is_open(Panel::Share));
+    view! {
+        <p class="share on-site">
+            <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
+            <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy the link"</button>
+        </p>
+        // An embedded figure may be offline or unable to reach the site.
+        {(url.place() == Place::Page).then(|| view! { <Embed shown is_changing status /> })}
+        <div class="share" role="group" aria-label="Download" inert=move || run.is_pending()>
+            <div><GifExport /></div>
+            {Format::ALL.map(button).collect_view()}
+        </div>
+        <ImportRun status />
+        <p role="status">{status}</p>
+    }
+}
+
+/// Imports a run saved as JSON, from a selected or dropped file or from pasted text.
+#[component]
+fn ImportRun(status: RwSignal<String>) -> impl IntoView {
+    let (url, playback, navigator) = (use_url(), use_playback(), use_navigator());
+    let show = move |text: &str| {
+        status.set(match export::open(text) {
+            Ok(saved) => {
+                let View { theme, .. } = url.query_untracked().view;
+                let at = saved.view.t;
+                let view = View { embed: false, theme, ..saved.view };
+                navigator.navigate(Change::Step, Query { view, ..*saved });
+                if !at.is_zero() {
+                    playback.seek(Time::ZERO + at);
+                }
+                browser::reveal(".stage");
+                "The saved run is shown.".into()
+            }
+            Err(error) => error,
+        });
+    };
+    let read = move |file: web_sys::File| {
+        if let Err(error) = export::check_length(file.size() as usize) {
+            return status.set(error);
+        }
+        let text = JsFuture::from(file.text());
+        spawn_local(async move {
+            match text.await.ok().and_then(|text| text.as_string()) {
+                Some(text) => show(&text),
+                None => status.set("The browser could not read this file.".into()),
+            }
+        });
+    };
+    let choose = move |input: web_sys::HtmlInputElement| {
+        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+            read(file);
+        }
+        // Reset the input, so that the same file can be selected again.
+        input.set_value("");
+    };
+    view! {
+        <p class="share">
+            <label>
+                "Open a saved run: choose its JSON file, or drop it here "
+                <input type="file" accept=".json,application/json" on:change:target=move |event| choose(event.target()) />
+            </label>
+            <label>
+                "Or paste its text "
+                <input type="text" autocomplete="off" on:input:target=move |event| show(&event.target().value()) />
+            </label>
+        </p>
+    }
+}

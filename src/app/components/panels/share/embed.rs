@@ -1,0 +1,161 @@
+//! Exports the run as an embeddable figure: a snippet with a preview, or a single file.
+
+use locksim_params::Keyword;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use wasm_bindgen::JsCast as _;
+use wasm_bindgen_futures::JsFuture;
+
+use crate::app::browser;
+use crate::app::browser::clipboard::copy;
+use crate::app::browser::download::{blob, download};
+use locksim_params::{ResolvedQuery, Subject, ThemeChoice};
+use locksim_view::diagram::embed::{
+    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
+};
+use locksim_view::diagram::export::file_name;
+
+/// The name of the published npm package. See `docs/releasing.md`.
+const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");
+
+/// The themes of a figure, with their labels.
+const THEMES: [(ThemeChoice, &str); 3] =
+    [(ThemeChoice::Auto, "automatic"), (ThemeChoice::Light, "light"), (ThemeChoice::Dark, "dark")];
+
+/// The quiz questions of a figure, with their labels.
+const QUESTIONS: [(Option<Subject>, &str); 3] = [
+    (None, "nothing"),
+    (Some(Subject::Stored), "what will be stored"),
+    (Some(Subject::Holder), "who has the lock"),
+];
+
+/// The snippet for the current run, with a preview while the section is expanded.
+#[component]
+pub fn Embed(
+    shown: Signal<ResolvedQuery>,
+    /// Whether the snippet is hidden, or `shown` is about to change again.
+    is_changing: Signal<bool>,
+    status: RwSignal<String>,
+) -> impl IntoView {
+    let choices = RwSignal::new(Choices::new(Host::Html));
+    let is_open = RwSignal::new(false);
+    // A snippet simulates its run to determine its height, so it is not updated while hidden or on
+    // every frame.
+    let debounced = Memo::new(move |before: Option<&ResolvedQuery>| match before {
+        Some(before) if is_changing.get() => *before,
+        Some(_) | None => shown.get(),
+    });
+    let text = move || {
+        if is_open.get() {
+            snippet(&own_site(), &debounced.get(), &choices.get())
+        } else {
+            String::new()
+        }
+    };
+    // Changing an iframe's URL would add a history entry, so each URL gets a new iframe.
+    let preview = move || {
+        let query = choices.get().query(&debounced.get());
+        is_open.get().then(|| (address("", &query), height(&query)))
+    };
+    let support_file = move || file(&own_site(), &choices.get());
+    view! {
+        <details class="embedding" on:toggle=move |_| is_open.update(|open| *open = !*open)>
+            <summary>"Put it into your own page"</summary>
+            <div class="opts">
+                <OptionSelect choices label="For " names=Host::WORDS.into() set=|it, index| it.host = Host::ALL[index] />
+                <OptionSelect choices label="Readers can change " names=names(&Freedom::ALL) set=|it, index| it.freedom = Freedom::ALL[index].0 />
+                <OptionSelect choices label="It asks readers " names=names(&QUESTIONS) set=|it, index| it.question = QUESTIONS[index].0 />
+                <OptionSelect choices label="Colours " names=names(&THEMES) set=|it, index| it.theme = THEMES[index].0 />
+                {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
+                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, by jsDelivr"] set=|it, index| it.package = PACKAGE.filter(|_| index > 0) />
+                })}
+                <label class="opt">
+                    "Title "
+                    <input type="text" autocomplete="off" on:input:target=move |event| {
+                        let title = event.target().value();
+                        choices.update(|choices| choices.title = title);
+                    } />
+                </label>
+            </div>
+            <p class="share">
+                <textarea readonly rows="5" spellcheck="false" aria-label="Snippet" prop:value=text></textarea>
+                <button class="btn" on:click=move |_| copy(text(), status)>"Copy"</button>
+            </p>
+            <p class="small">{move || choices.get().host.hint()} " " <a href="embedding.html">"All about embedding"</a></p>
+            {move || support_file().map(|file| view! {
+                <label class="small">
+                    {file.name}
+                    <textarea readonly rows="8" spellcheck="false" prop:value=file.text></textarea>
+                </label>
+            })}
+            <For each=preview key=Clone::clone let((address, height))>
+                <div class="preview"><iframe src=address title="Preview" height=height></iframe></div>
+            </For>
+        </details>
+        <SingleFile shown choices status />
+    }
+}
+
+/// The button that saves the figure as a self-contained HTML file.
+#[component]
+fn SingleFile(
+    shown: Signal<ResolvedQuery>,
+    choices: RwSignal<Choices>,
+    status: RwSignal<String>,
+) -> impl IntoView {
+    let save = move |_| {
+        let (run, choices) = (shown.get_untracked(), choices.get_untracked());
+        status.set("Loading the program …".into());
+        spawn_local(async move {
+            let file = (fetch_text("v1/single.html").await)
+                .and_then(|blank| single_file(&blank, &own_site(), &run, &choices))
+                .ok_or("v1/single.html could not be loaded from this site. Try again.")
+                .and_then(|html| blob(html.as_bytes(), "text/html"));
+            status.set(
+                file.map_or_else(Into::into, |file| download(&file_name(run.run(), "html"), &file)),
+            );
+        });
+    };
+    view! {
+        <p class="share">
+            <button class="btn" on:click=save>"Figure as one file (HTML)"</button>
+            <span class="small">"It plays without a network. Upload it to a course, or send it."</span>
+        </p>
+    }
+}
+
+async fn fetch_text(address: &str) -> Option<String> {
+    let response = JsFuture::from(window().fetch_with_str(address)).await.ok()?;
+    JsFuture::from(response.unchecked_into::<web_sys::Response>().text().ok()?)
+        .await
+        .ok()?
+        .as_string()
+}
+
+fn own_site() -> String {
+    site(&browser::url()).into()
+}
+
+fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {
+    list.iter().map(|(_, name)| *name).collect()
+}
+
+/// A `<select>` that passes the selected index to `set`. The first option is the default.
+#[component]
+fn OptionSelect(
+    choices: RwSignal<Choices>,
+    label: &'static str,
+    names: Vec<&'static str>,
+    set: fn(&mut Choices, usize),
+) -> impl IntoView {
+    let pick = move |index: i32| choices.update(|choices| set(choices, index.max(0) as usize));
+    let option = |name: &'static str| view! { <option>{name}</option> };
+    view! {
+        <label class="opt">
+            {label}
+            <select on:change:target=move |event| pick(event.target().selected_index())>
+                {names.into_iter().map(option).collect_view()}
+            </select>
+        </label>
+    }
+}

@@ -1,0 +1,46 @@
+//! Exports the playback as an animated GIF.
+
+use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use web_sys::Blob;
+
+use crate::app::browser::download::{FAILED, blob, download, rasterize};
+use crate::app::context::{use_run, use_url};
+use locksim_view::diagram::export::{Gif, file_name};
+use locksim_view::diagram::{Scene, frames};
+
+/// The export button and its status.
+#[component]
+pub fn GifExport() -> impl IntoView {
+    let (url, run) = (use_url(), use_run());
+    let (status, is_busy) = (RwSignal::new(String::new()), StoredValue::new(false));
+    let save = move || {
+        if is_busy.get_value() {
+            return;
+        }
+        is_busy.set_value(true);
+        status.set("Drawing the story …".into());
+        let (scene, name) = (run.scene_untracked(), file_name(url.query_untracked().run(), "gif"));
+        spawn_local(async move {
+            status.set(encode(&scene).await.map_or_else(Into::into, |file| download(&name, &file)));
+            is_busy.set_value(false);
+        });
+    };
+    view! {
+        <button class="btn" data-id="gif" on:click=move |_| save()>"Story (GIF)"</button>
+        " " <span class="small" role="status">{status}</span>
+    }
+}
+
+async fn encode(scene: &Scene) -> Result<Blob, &'static str> {
+    let frames = frames(scene);
+    let (first, _) = frames.first().ok_or(FAILED)?;
+    let mut gif = Gif::new(first.width as u16, first.height as u16).map_err(|_| FAILED)?;
+    for (frame, milliseconds) in &frames {
+        // Yield, so that the page can handle input between frames.
+        TimeoutFuture::new(0).await;
+        gif.add(&rasterize(frame, 1.0)?.1, *milliseconds).map_err(|_| FAILED)?;
+    }
+    blob(&gif.finish().map_err(|_| FAILED)?, "image/gif")
+}

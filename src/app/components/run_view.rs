@@ -1,0 +1,78 @@
+//! The main view of a run, which the simulator and embedded figures share.
+
+use leptos::prelude::*;
+
+use super::caption::Caption;
+use super::lesson::{ChapterHeading, Takeaway};
+use super::sentence::{Premise, Sentence};
+use super::shortcuts;
+use super::timeline::Stage;
+use super::timeline::keyframes::Keyframes;
+use crate::app::context;
+use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
+use locksim_view::diagram::Place;
+use locksim_view::text::library::why_refused;
+
+/// Provides the state for a query string, and connects it to the browser history and the keyboard.
+pub fn init_page(query_string: &str, place: Place) {
+    context::provide(query_string, place);
+    use_navigator().start();
+    shortcuts::listen();
+}
+
+/// The sentence, timeline and caption of the run.
+#[component]
+pub fn RunView() -> impl IntoView {
+    let (url, player, quiz) = (use_url(), use_player(), use_quiz());
+    let is_asking = move || quiz.open_question().is_some();
+    let class = move || {
+        let progress = player.progress();
+        match (progress.elapsed, progress.has_played) {
+            (Some(_), _) => "lk playing",
+            (None, true) => "lk played",
+            (None, false) => "lk",
+        }
+    };
+    view! {
+        <Notices />
+        <div class=class data-asking=is_asking data-veiled=move || url.is_client_view() hidden=move || player.progress().shows_summary>
+            {(url.place() == Place::Page).then(|| view! { <ChapterHeading /> <Premise /> })}
+            <Sentence />
+            <Stage />
+            <div class="along">
+                <Keyframes />
+                {(url.place() == Place::Page).then(|| view! { <Takeaway /> })}
+            </div>
+            <Caption />
+        </div>
+    }
+}
+
+/// Dismissible warnings about the URL or the last edit.
+#[component]
+pub fn Notices() -> impl IntoView {
+    let url = use_url();
+    let notice = move |(index, text): (usize, String)| {
+        let close = move |_| url.update_notices(|notices| drop(notices.remove(index)));
+        view! {
+            <div class="notice">
+                <p>{text}</p>
+                <button class="txt" aria-label="Close this notice" on:click=close>"Close"</button>
+            </div>
+        }
+    };
+    let notices = move || url.notices().into_iter().enumerate().map(notice).collect_view();
+    view! { <div aria-live="polite">{notices}</div> <LibraryRejection /> }
+}
+
+/// The validation rule of the client library that the settings violate, if any.
+#[component]
+fn LibraryRejection() -> impl IntoView {
+    let url = use_url();
+    let rule = Memo::new(move |_| {
+        why_refused(&url.run()).filter(|_| !url.is_client_view())
+    });
+    move || {
+        rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
+    }
+}

@@ -1,0 +1,319 @@
+//! The editable sentence above the timeline, in which each bold word is a control.
+
+use locksim_params::Keyword;
+use leptos::either::{Either, EitherOf3};
+use leptos::prelude::*;
+
+use crate::app::browser;
+use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::url::{Change, UrlState};
+use locksim_params::presets::Pick;
+use locksim_params::{Key, Notice, Params, Query, Resolved, Scenario, Value, policies, schema};
+use locksim_model::{Policy, ServiceKind, WorkloadKind};
+use locksim_view::text::{
+    after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
+    premise, receiver_name, scenario_choice, service_name, then, why_unavailable, workload_clause,
+    workload_name,
+};
+
+/// The sentence that describes the run. An embedded figure gets the short form, unless its author
+/// lets users change the service, scenario or storage.
+#[component]
+pub fn Sentence() -> impl IntoView {
+    let (url, run) = (use_url(), use_run());
+    let is_full = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
+    let is_full = is_full.iter().any(|key| url.offers(key.name));
+    move || match url.is_client_view() {
+        true => EitherOf3::A(view! { <p class="tale">{move || run.sentence()}</p> }),
+        false if is_full => EitherOf3::B(view! { <FullSentence /> }),
+        false => EitherOf3::C(view! { <ShortSentence /> }),
+    }
+}
+
+/// The workload selector, with a description of what its clients do.
+#[component]
+pub fn Premise() -> impl IntoView {
+    let url = use_url();
+    view! {
+        <p class="intro">
+            <Choice key=&schema::WORKLOAD label="What the lock is for" words=workloads />
+            " "
+            {move || premise(url.run().setup())}
+        </p>
+    }
+}
+
+/// Lists all other non-default settings, so that none affects the run unseen.
+#[component]
+fn Circumstances() -> impl IntoView {
+    let url = use_url();
+    view! { <small>{move || circumstances(&url.run())}</small> }
+}
+
+/// The short form, which has controls for the lease and pause durations only.
+#[component]
+fn ShortSentence() -> impl IntoView {
+    let url = use_url();
+    let has_duration = move || (schema::PAUSE.matters)(&url.query().params);
+    let then = move || {
+        let run = url.run();
+        then(run.params().scenario, &run)
+    };
+    view! {
+        <p class="tale">
+            <span class="roomy">"Client "</span>
+            {move || if url.run().setup().profile().has_lease() { "A has a lease of " } else { "A has the lock" }}
+            <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            {then}
+            <span class="w" hidden=move || !has_duration()>
+                {move || before_length(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+            </span>
+            {move || besides_work(&url.run()) + "."}
+            <Circumstances />
+        </p>
+    }
+}
+
+/// The full form, with controls for the service, scenario, durations and storage policy.
+#[component]
+fn FullSentence() -> impl IntoView {
+    let url = use_url();
+    let has_duration = move || (schema::PAUSE.matters)(&url.query().params);
+    let fences_reads = move || {
+        let params = url.query().params;
+        params.fence_reads && (schema::MARK.matters)(&params)
+    };
+    let workload = Memo::new(move |_| url.run().setup().workload.kind());
+    // A line can break after a `<select>`, so the period has to share its span.
+    let is_on_lease = Memo::new(move |_| is_on_lease(&url.run()));
+    let ends_with_scenario =
+        move || !has_duration() && after_scenario(&url.run()).is_empty();
+    let before_lease = move || match is_on_lease.get() {
+        true => " on a ",
+        false if ends_with_scenario() => " The ",
+        false => ". The ",
+    };
+    let after_lease = move || {
+        let setup = *url.run().setup();
+        let has_period = ends_with_scenario() && !setup.profile().has_lease();
+        format!(
+            "{}{} The {} ",
+            if setup.profile().has_lease() && !setup.profile().expires() {
+                " (it never ends)".into()
+            } else {
+                granted(&setup)
+            },
+            if has_period { "" } else { "." },
+            receiver_name(setup.workload.kind())
+        )
+    };
+    view! {
+        <p class="tale">
+            "With "
+            <span class="w"><Choice key=&schema::SERVICE label="Lock service" words=services />","</span>
+            " "
+            {move || workload_words(workload.get())}
+            <span class:w=ends_with_scenario><Choice key=&schema::SCENARIO label="What happens" words=scenarios />{move || ends_with_scenario().then_some(".")}</span>
+            <span class="w" hidden=move || !has_duration()>
+                {move || before_length(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+            </span>
+            {move || after_scenario(&url.run())}
+            <span hidden=move || !url.run().setup().profile().has_lease()>
+                {before_lease}
+                {move || if is_on_lease.get() { "lease of " } else { "lease is " }}
+                <span class="w"><DurationInput key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+            </span>
+            {after_lease}
+            <span class="w">
+                "checks " <Choice key=&schema::STORAGE label="What the storage checks" words=checks /> "."
+            </span>
+            <span hidden=move || !fences_reads()>
+                " Clients send their token " <Choice key=&schema::MARK label="When clients send their token" words=reads /> "."
+            </span>
+            <Circumstances />
+        </p>
+    }
+}
+
+fn services(_: &Resolved) -> Choices {
+    ServiceKind::ALL.iter().map(|it| (it.word(), service_name(*it).into(), true)).collect()
+}
+
+fn workloads(_: &Resolved) -> Choices {
+    WorkloadKind::ALL.iter().map(|it| (it.word(), workload_name(*it).into(), true)).collect()
+}
+
+/// Returns the workload's scenarios, always including the current one.
+fn scenarios(run: &Resolved) -> Choices {
+    let params = run.params();
+    let offered = Scenario::of(params.workload);
+    let own = Some(&params.scenario).filter(|it| !offered.contains(it));
+    offered.iter().chain(own).map(|&it| (it.word(), scenario_choice(it, run), true)).collect()
+}
+
+/// Renders the clause about the workload, which a single update does not have.
+fn workload_words(workload: WorkloadKind) -> impl IntoView {
+    let clause = workload_clause(workload)?;
+    Some(match workload.is_scheduled() {
+        true => Either::Left(view! {
+            {clause}
+            <span class="w"><DurationInput key=&schema::EVERY label="How often the job is due, in seconds" />","</span>
+            " and "
+        }),
+        false => Either::Right(format!("{clause}, and ")),
+    })
+}
+
+fn reads(_: &Resolved) -> Choices {
+    vec![("on", "with reads too".into(), true), ("off", "only with writes".into(), true)]
+}
+
+/// Returns the storage policies of the workload.
+fn checks(run: &Resolved) -> Choices {
+    let params = run.params();
+    let check = |&policy: &Policy| {
+        let is_possible = params.allows(policy) || why_unavailable(policy, params).is_none();
+        let none = format!(" ({} has none)", service_name(params.service));
+        let name = policy_name(policy).to_string() + if is_possible { "" } else { &none };
+        (policy.word(), name, is_possible)
+    };
+    policies(params.workload).iter().map(check).collect()
+}
+
+/// The options of a `<select>`: the value in the query, the label, and whether it is enabled.
+type Choices = Vec<(&'static str, String, bool)>;
+
+/// An inline `<select>` for a key, or plain text if the key is not editable.
+#[component]
+fn Choice(key: &'static Key, label: &'static str, words: fn(&Resolved) -> Choices) -> impl IntoView {
+    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
+    let choose = move |word: String| {
+        let pick = match key.name {
+            schema::name::SERVICE => ServiceKind::from_word(&word).map(Pick::Service),
+            schema::name::WORKLOAD => WorkloadKind::from_word(&word).map(Pick::Workload),
+            schema::name::SCENARIO => Scenario::from_word(&word).map(Pick::Scenario),
+            _ => key.kind.parse(&word).map(|value| Pick::Value(key, value)),
+        };
+        if let Some(pick) = pick {
+            navigator.pick(Change::Step, pick);
+        }
+    };
+    let option = move |(word, name, is_possible): (&'static str, String, bool)| {
+        view! {
+            <option value=word disabled=!is_possible selected=move || chosen() == word prop:selected=move || chosen() == word>{name}</option>
+        }
+    };
+    let words = move || words(&url.run()).into_iter();
+    if !url.offers(key.name) {
+        let name = move || words().find(|word| chosen() == word.0).map(|word| word.1);
+        return Either::Left(view! { <b>{name}</b> });
+    }
+    Either::Right(view! {
+        <select disabled=move || quiz.open_question().is_some() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
+            {move || words().map(option).collect_view()}
+        </select>
+    })
+}
+
+/// An inline input for a duration in seconds, or plain text if the key is not editable.
+#[component]
+fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
+    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let printed = move || key.kind.shown((key.get)(&url.query()));
+    let unit = move || key.kind.unit((key.get)(&url.query()));
+    let step = move |by: i32| {
+        let current = url.query_untracked();
+        let duration = (key.get)(&current).length().unwrap_or_default();
+        let half = locksim_model::Duration::from_millis(500);
+        let next = if by < 0 { duration.saturating_sub(half) } else { duration + half };
+        set_key(navigator, Change::Adjustment(key.name), key, &next.to_string());
+    };
+    if !url.offers(key.name) {
+        return Either::Left(view! { <b>{printed}</b> {unit} });
+    }
+    let error = FieldError::new();
+    Either::Right(view! {
+        <input
+            type="text"
+            data-id=label
+            inputmode=move || if unit().is_empty() { "text" } else { "decimal" }
+            disabled=move || quiz.open_question().is_some()
+            autocomplete="off"
+            size="1"
+            aria-label=label
+            prop:value=printed
+            value=printed
+            on:change:target=move |event| error.enter(key, &event.target())
+            on:click:target=move |event| browser::select_number(&event.target())
+            on:keydown=move |event| {
+                let by = match event.key().as_str() {
+                    "ArrowUp" => 1,
+                    "ArrowDown" => -1,
+                    _ => return,
+                };
+                event.prevent_default();
+                step(by);
+            }
+        />
+        {unit}
+        {error.view()}
+    })
+}
+
+/// The validation error of a text field, which is cleared when the query changes.
+#[derive(Clone, Copy)]
+pub struct FieldError {
+    message: RwSignal<Option<String>>,
+    url: UrlState,
+    navigator: Navigator,
+}
+
+impl FieldError {
+    pub fn new() -> FieldError {
+        let (url, message) = (use_url(), RwSignal::new(None));
+        Effect::watch(move || url.track(), move |(), _, _| message.set(None), false);
+        FieldError { message, url, navigator: use_navigator() }
+    }
+
+    /// Applies the input's value. An invalid value sets the error and leaves the query unchanged.
+    pub fn enter(self, key: &'static Key, input: &web_sys::HtmlInputElement) {
+        let FieldError { message, url, navigator } = self;
+        let current = || key.kind.shown((key.get)(&url.query_untracked()));
+        let params = url.query_untracked().params;
+        let typed =
+            key.kind.parse_typed(&input.value()).map_err(|why| format!("{}: {why}", key.name));
+        match typed.and_then(|value| conflict_message(&params, key, value).map_or(Ok(value), Err)) {
+            Ok(value) => navigator.pick(Change::Step, Pick::Value(key, value)),
+            Err(why) => message.set(Some(format!("{why} It stays at {}.", current()))),
+        }
+        input.set_value(&current());
+    }
+
+    /// Renders the error, which belongs directly after the field.
+    pub fn view(self) -> impl IntoView {
+        move || {
+            self.message
+                .get()
+                .map(|text| view! { <span class="field-error" role="alert">{text}</span> })
+        }
+    }
+}
+
+/// Returns an error message if the value conflicts with the other parameters.
+fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> {
+    let query_string =
+        [&Query::from(*params).print(), "&", key.name, "=", &key.kind.print(value)].concat();
+    Query::parse(&query_string).1.into_iter().find_map(|notice| match notice {
+        Notice::Senseless { conflict, .. } if conflict.word() == key.name => Some(notice.mistake()),
+        _ => None,
+    })
+}
+
+/// Sets a key from its text in a query string, ignoring invalid values.
+pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, word: &str) {
+    if let Some(value) = key.kind.parse(word) {
+        navigator.pick(change, Pick::Value(key, value));
+    }
+}

@@ -1,0 +1,61 @@
+//! Global keyboard shortcuts: Space plays and pauses, the arrow keys step through the keyframes,
+//! and Ctrl+Z undoes the last edit.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+
+use crate::app::browser;
+use crate::app::context::{use_lesson, use_playback, use_player, use_presenter, use_quiz, use_url};
+use locksim_view::diagram::Place;
+
+/// The elements that handle keys themselves.
+const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";
+
+/// Handles the shortcuts until the current reactive owner is cleaned up.
+pub fn listen() {
+    let on_key = key_handler();
+    Effect::new(move || {
+        let listener = window_event_listener(leptos::ev::keydown, on_key);
+        on_cleanup(move || listener.remove());
+    });
+}
+
+fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
+    let (url, player, quiz) = (use_url(), use_player(), use_quiz());
+    let (lesson, playback, presenter) = (use_lesson(), use_playback(), use_presenter());
+    move |event| {
+        let target = event.target().and_then(|it| it.dyn_into::<web_sys::Element>().ok());
+        let matches = |selector| {
+            target.as_ref().is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()))
+        };
+        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .pips"));
+        let has_ctrl = event.ctrl_key() || event.meta_key();
+        let is_presenting = untrack(|| lesson.is_presenting());
+        let is_figure = url.place() == Place::Embedded;
+        let shows_whole_run = player.progress_untracked().elapsed.is_none();
+        let navigates_slides = is_presenting && !matches("input, select");
+        match event.key().to_ascii_lowercase().as_str() {
+            "z" if is_presenting || quiz.open_question().is_some() => return,
+            // Text fields have their own undo.
+            "z" if has_ctrl && !is_figure && !event.alt_key() && !browser::is_typing() => {
+                browser::undo(event.shift_key())
+            }
+            _ if has_ctrl || event.alt_key() => return,
+            "escape" if is_presenting => presenter.leave(),
+            "pagedown" if is_presenting => presenter.forward(),
+            "pageup" if is_presenting => presenter.back(),
+            "arrowright" | "arrowdown" if navigates_slides => presenter.forward(),
+            "arrowleft" | "arrowup" if navigates_slides => presenter.back(),
+            " " if is_presenting && (!is_in_control || matches(".play, .act, .quiet")) => {
+                presenter.forward()
+            }
+            " " if !is_in_control => playback.toggle(),
+            // There is no next keyframe, so leave the key to a slide deck that hosts the figure.
+            "arrowright" if is_figure && shows_whole_run => return,
+            "arrowleft" if !is_in_control || is_in_player => playback.step(-1),
+            "arrowright" if !is_in_control || is_in_player => playback.step(1),
+            _ => return,
+        }
+        event.prevent_default();
+    }
+}

@@ -1,0 +1,70 @@
+//! The canvas that displays the timeline.
+
+use leptos::prelude::*;
+
+use crate::app::browser::canvas::{paint, use_theme};
+use crate::app::context::{use_quiz, use_run, use_timeline, use_url};
+use crate::app::state::quiz::QuizState;
+use crate::app::state::run::RunState;
+use locksim_view::diagram::{Picture, Place, Theme};
+
+/// The printed width in pixels: A4 without margins.
+const PRINT_WIDTH: f64 = 718.0;
+
+/// Paints the current frame at the device's pixel ratio, in the page's theme.
+#[component]
+pub fn Canvas(
+    /// The scale factor from layout pixels to CSS pixels.
+    zoom: Signal<f64>,
+) -> impl IntoView {
+    let (url, run) = (use_url(), use_run());
+    let (quiz, timeline) = (use_quiz(), use_timeline());
+    let canvas = NodeRef::<leptos::html::Canvas>::new();
+    let theme = use_theme();
+    // Printing uses the whole run in the light theme, without handles.
+    let is_printing = RwSignal::new(false);
+    Effect::new(move || {
+        for (event, is_print) in [("beforeprint", true), ("afterprint", false)] {
+            let listener = window_event_listener_untyped(event, move |_| is_printing.set(is_print));
+            on_cleanup(move || listener.remove());
+        }
+    });
+    Effect::new(move || {
+        let Some(canvas) = canvas.get() else {
+            return;
+        };
+        let paint = |diagram: &Picture, theme| {
+            paint(
+                &canvas,
+                (diagram.width, diagram.height),
+                &diagram.shapes,
+                theme,
+                window().device_pixel_ratio() * zoom.get(),
+            );
+        };
+        match is_printing.get() {
+            true if quiz.open_question().is_some() => {
+                paint(&timeline.frame().diagram, Theme::Light)
+            }
+            true => {
+                let width =
+                    if url.place() == Place::Beside { timeline.width() } else { PRINT_WIDTH };
+                paint(&run.scene().still(width), Theme::Light);
+            }
+            false => paint(&timeline.frame().diagram, theme.get()),
+        }
+    });
+    let label = move || text_alternative(run, quiz);
+    view! { <canvas node_ref=canvas role="img" aria-label=label></canvas> }
+}
+
+/// Describes the timeline for screen readers.
+pub fn text_alternative(run: RunState, quiz: QuizState) -> String {
+    if let Some(status) = run.status() {
+        return status.into();
+    }
+    match quiz.open_question() {
+        Some(question) => format!("Timeline, up to a question. {}", question.moment.caption),
+        None => run.scene().spoken(),
+    }
+}

@@ -1,0 +1,95 @@
+//! The draggable handles for the lease and pause durations.
+
+use leptos::prelude::*;
+
+use crate::app::browser;
+use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
+use crate::app::controllers::resizer::{duration_of, slider_range};
+use locksim_view::diagram::{Grip, HandleKind, slide};
+
+/// An invisible slider on top of a handle in the diagram, for pointer and keyboard input.
+#[component]
+pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoView {
+    let (url, drag) = (use_url(), use_drag());
+    let (timeline, resizer) = (use_timeline(), use_resizer());
+    let label = match kind {
+        HandleKind::Lease => "How long the lease lasts",
+        HandleKind::Pause => "How long A is away",
+    };
+    let (min, max, step) = slider_range(kind);
+    let duration = move || duration_of(&url.query().params, kind);
+    let grip =
+        move || timeline.frame().diagram.grips.iter().copied().find(|it| it.handle.kind == kind);
+    let style = move || match grip() {
+        Some(Grip { x, top, height, .. }) => {
+            format!("left: {}px; top: {}px; height: {}px", x as i32, top as i32, height as i32 + 12)
+        }
+        None => String::new(),
+    };
+    // The pointer's x position in the diagram, and its offset from the handle when it was grabbed.
+    let (pointer, offset) = (StoredValue::new(0.0), StoredValue::new(0.0));
+    let track_pointer = move |event: &web_sys::PointerEvent| {
+        let left = stage.get_untracked().map_or(0.0, |it| it.get_bounding_client_rect().left());
+        pointer.set_value(f64::from(event.client_x()) - left);
+    };
+    let handle_x = move || Some(pointer.try_get_value()? - offset.try_get_value()?);
+    let is_dragged = move || drag.handle_untracked().is_some_and(|it| it.handle.kind == kind);
+    let on_down = move |event: web_sys::PointerEvent| {
+        if let Some(grip) = grip() {
+            browser::capture_pointer(&event);
+            track_pointer(&event);
+            offset.set_value(pointer.get_value() - grip.x);
+            resizer.grab(grip);
+        }
+    };
+    let on_move = move |event: web_sys::PointerEvent| {
+        if event.buttons() != 0 && is_dragged() {
+            let is_extending = handle_x().and_then(|x| resizer.extended(x)).is_some();
+            track_pointer(&event);
+            resizer.drag_to(pointer.get_value() - offset.get_value());
+            if !is_extending {
+                resizer.auto_extend(handle_x);
+            }
+        }
+    };
+    let on_up = move |_: web_sys::PointerEvent| drag.release();
+    let on_blur = move |_: web_sys::FocusEvent| {
+        if is_dragged() {
+            drag.release();
+        }
+    };
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        let current = duration_of(&url.query_untracked().params, kind);
+        let Some(next) = slide(&event.key(), current, [step, step * 4], &(min..=max)) else {
+            return;
+        };
+        event.prevent_default();
+        event.stop_propagation();
+        // The handle stays grabbed until it loses the focus, so that it remains visible even if the
+        // new run has no such handle.
+        if let Some(grip) = grip().filter(|_| !is_dragged()) {
+            resizer.grab(grip);
+        }
+        resizer.set(kind, next);
+        resizer.zoom_to_fit();
+    };
+    view! {
+        <button
+            class="grip"
+            role="slider"
+            aria-label=label
+            aria-valuemin=min.to_string()
+            aria-valuemax=max.to_string()
+            aria-valuenow=move || duration().to_string()
+            aria-valuetext=move || format!("{} seconds", duration())
+            hidden=move || grip().is_none()
+            style=style
+            on:pointerdown=on_down
+            on:pointermove=on_move
+            on:pointerup=on_up
+            on:pointercancel=on_up
+            on:keydown=on_key
+            on:blur=on_blur
+        ></button>
+    }
+}

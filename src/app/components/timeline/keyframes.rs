@@ -1,0 +1,34 @@
+//! The keyframe strip below the timeline.
+
+use leptos::prelude::*;
+
+use crate::app::context::{use_player, use_quiz, use_run};
+
+/// One button per keyframe. The style sheet fills them up to the playback position.
+#[component]
+pub fn Keyframes() -> impl IntoView {
+    let (run, player, quiz) = (use_run(), use_player(), use_quiz());
+    let style = move || {
+        // The keyframes would reveal the answer.
+        if quiz.open_question().is_some() {
+            return "visibility: hidden".into();
+        }
+        let elapsed = player.progress().elapsed;
+        let progress = elapsed.map_or(0.0, |elapsed| run.scene().story().told(elapsed));
+        format!("--told: {}", (progress * 100.0) as i32)
+    };
+    let buttons = move || {
+        let scene = run.scene();
+        let button = |(index, caption): (usize, &String)| {
+            let seek = move |_| player.seek(run.scene_untracked().story().after(index));
+            let label = format!("{}. {caption}", index + 1);
+            view! {
+                <button data-id=format!("moment-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=seek>
+                    <i></i>
+                </button>
+            }
+        };
+        scene.story().beats.iter().map(|it| &it.caption).enumerate().map(button).collect_view()
+    };
+    view! { <div class="pips" role="group" aria-label="Moments of the story" style=style>{buttons}</div> }
+}

@@ -1,0 +1,120 @@
+//! The timeline diagram and its interactive parts.
+
+mod canvas;
+mod handles;
+pub mod keyframes;
+
+use leptos::either::Either;
+use leptos::prelude::*;
+
+use crate::app::browser;
+use crate::app::context::{use_lesson, use_run, use_timeline};
+use locksim_view::diagram::{BeatKind, HandleKind};
+use canvas::Canvas;
+use handles::Handle;
+
+/// The layout width of a slide in pixels, before it is scaled to the screen.
+const SLIDE_WIDTH: f64 = 760.0;
+
+/// The prerendered widths on the main page, in pixels, with their CSS classes.
+#[cfg(feature = "ssr")]
+const PAGE_WIDTHS: &[(f64, &str)] = &[(358.0, "phone"), (712.0, "tablet"), (1_080.0, "wide")];
+
+/// The prerendered widths of an embedded figure.
+#[cfg(feature = "ssr")]
+const EMBEDDED_WIDTHS: &[(f64, &str)] = &[(336.0, "phone"), (676.0, "wide")];
+
+/// The prerendered width of an inline figure.
+#[cfg(feature = "ssr")]
+const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "beside")];
+
+/// The timeline of the run, with its handles.
+#[component]
+pub fn Stage() -> impl IntoView {
+    let (run, lesson, timeline) = (use_run(), use_lesson(), use_timeline());
+    let stage = NodeRef::<leptos::html::Div>::new();
+    let available = RwSignal::new(untrack(|| timeline.width()));
+    measure(stage, available);
+    Effect::new(move || {
+        let width =
+            if lesson.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
+        timeline.set_width(width);
+    });
+    let zoom = Signal::derive(move || {
+        if lesson.is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
+    });
+    let style = move || format!("--height: {}", timeline.frame().diagram.height as i32);
+    let class = move || match &timeline.frame().playhead {
+        Some(playhead) if playhead.impact > 0.0 && playhead.impact < 1.0 => {
+            match run.scene().story().beats[playhead.beat].kind {
+                BeatKind::Loss => "stage shaken",
+                _ => "stage nudged",
+            }
+        }
+        _ => "stage",
+    };
+    view! {
+        <div class=class aria-busy=move || run.is_pending().then_some("true") style=style node_ref=stage>
+            {if cfg!(not(feature = "ssr")) {
+                Either::Left(view! { <Canvas zoom /> })
+            } else {
+                Either::Right(prerendered())
+            }}
+            <Handle stage kind=HandleKind::Lease />
+            <Handle stage kind=HandleKind::Pause />
+        </div>
+    }
+}
+
+/// Keeps `width` equal to the width of an element.
+fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
+    Effect::new(move || {
+        let Some(stage) = stage.get() else {
+            return;
+        };
+        let element = stage.clone();
+        let update = move || {
+            let current = f64::from(element.client_width());
+            if current > 0.0 && width.try_get_untracked().is_some_and(|before| before != current) {
+                width.set(current);
+            }
+        };
+        // An embedded figure reports its height before the observer first fires.
+        update();
+        browser::on_resize(&stage, update);
+    });
+}
+
+/// Renders the timeline as SVG in several widths, of which the style sheet displays one.
+#[cfg(feature = "ssr")]
+fn prerendered() -> impl IntoView {
+    use crate::app::context;
+    use locksim_view::diagram::{Place, svg};
+
+    let (url, run, quiz) = (context::use_url(), context::use_run(), context::use_quiz());
+    let (scene, question) = (run.scene_untracked(), quiz.open_question());
+    let label = canvas::text_alternative(run, quiz);
+    let render = |&(width, class): &(f64, &'static str)| {
+        let diagram = match &question {
+            Some(question) => scene.asked(question, width, &scene.axis(width)),
+            None => scene.still(width),
+        };
+        // A fixed height prevents a layout shift when the canvas replaces the SVG.
+        let height =
+            (url.place() != Place::Beside).then(|| format!("height: {}px", diagram.height));
+        let diagram = svg(&diagram, &label);
+        view! { <div class=format!("still {class}") style=height inner_html=diagram></div> }
+    };
+    let widths = match url.place() {
+        Place::Page => PAGE_WIDTHS,
+        Place::Embedded => EMBEDDED_WIDTHS,
+        Place::Beside => INLINE_WIDTHS,
+    };
+    widths.iter().map(render).collect_view()
+}
+
+/// Renders nothing, because the browser uses a canvas.
+#[cfg(not(feature = "ssr"))]
+fn prerendered() -> Option<String> {
+    None
+}

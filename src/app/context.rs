@@ -1,0 +1,112 @@
+//! Creates the state owners and controllers of a run, and provides each as a Leptos context.
+//!
+//! The `use_*` functions must be called from a component body below [`provide`], not from an event
+//! handler or a timer, because those have no reactive owner to search.
+
+use leptos::prelude::*;
+
+use super::controllers::navigator::Navigator;
+use super::controllers::next_step::NextStep;
+use super::controllers::playback::Playback;
+use super::controllers::presenter::Presenter;
+use super::controllers::resizer::Resizer;
+use super::state::drag::DragState;
+use super::state::lesson::LessonState;
+use super::state::panels::PanelState;
+use super::state::player::PlayerState;
+use super::state::quiz::QuizState;
+use super::state::run::RunState;
+use super::state::timeline::TimelineState;
+use super::state::url::UrlState;
+use locksim_view::diagram::Place;
+
+/// Creates the state for a query string, and provides it to the current reactive owner. An inline
+/// figure calls this too, and so shadows the state of the page around it.
+pub fn provide(query_string: &str, place: Place) {
+    let bridge = ContextBridge(StoredValue::default());
+    bridge.add(bridge);
+    let url = bridge.add(UrlState::new(query_string, place));
+    let panels = bridge.add(PanelState::new(&url.query_untracked()));
+    let lesson = bridge.add(LessonState::new(url));
+    let player = bridge.add(PlayerState::new());
+    let drag = bridge.add(DragState::default());
+    let quiz = bridge.add(QuizState::default());
+    let run = bridge.add(RunState::new(url, lesson, drag));
+    bridge.add(TimelineState::new(run, player, drag, quiz, lesson, panels));
+    bridge.add(Playback::from_context());
+    bridge.add(Navigator::from_context());
+    bridge.add(Resizer::from_context());
+    bridge.add(NextStep::from_context());
+    bridge.add(Presenter::from_context());
+    quiz.reset(url, run);
+}
+
+/// Carries the contexts into a lazily loaded view, which is mounted as a separate reactive root.
+#[derive(Clone, Copy)]
+pub struct ContextBridge(StoredValue<Vec<Box<dyn Fn() + Send + Sync>>>);
+
+impl ContextBridge {
+    /// Provides a context now, and again in every call of [`ContextBridge::provide`].
+    fn add<T: Copy + Send + Sync + 'static>(self, context: T) -> T {
+        provide_context(context);
+        self.0.write_value().push(Box::new(move || provide_context(context)));
+        context
+    }
+
+    /// Provides all contexts to the current reactive owner.
+    pub fn provide(self) {
+        self.0.read_value().iter().for_each(|provide| provide());
+    }
+}
+
+pub fn use_url() -> UrlState {
+    expect_context()
+}
+
+pub fn use_run() -> RunState {
+    expect_context()
+}
+
+pub fn use_player() -> PlayerState {
+    expect_context()
+}
+
+pub fn use_drag() -> DragState {
+    expect_context()
+}
+
+pub fn use_quiz() -> QuizState {
+    expect_context()
+}
+
+pub fn use_lesson() -> LessonState {
+    expect_context()
+}
+
+pub fn use_panels() -> PanelState {
+    expect_context()
+}
+
+pub fn use_timeline() -> TimelineState {
+    expect_context()
+}
+
+pub fn use_playback() -> Playback {
+    expect_context()
+}
+
+pub fn use_navigator() -> Navigator {
+    expect_context()
+}
+
+pub fn use_resizer() -> Resizer {
+    expect_context()
+}
+
+pub fn use_next_step() -> NextStep {
+    expect_context()
+}
+
+pub fn use_presenter() -> Presenter {
+    expect_context()
+}

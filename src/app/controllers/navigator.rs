@@ -1,0 +1,152 @@
+//! Changes of the query, and their effects on playback, dragging, the quiz and the panels.
+
+use leptos::prelude::*;
+
+use super::playback::Playback;
+use locksim_analysis::quiz::Answer;
+use crate::app::browser;
+use crate::app::state::drag::DragState;
+use crate::app::state::lesson::LessonState;
+use crate::app::state::panels::{Panel, PanelState};
+use crate::app::state::player::PlayerState;
+use crate::app::state::quiz::QuizState;
+use crate::app::state::run::RunState;
+use crate::app::state::url::{Change, UrlState};
+use locksim_params::presets::Pick;
+use locksim_params::{Params, Query, Quiz, Subject, View};
+use locksim_view::diagram::{Place, Story};
+use locksim_model::Time;
+
+/// The controller that switches to another run.
+#[derive(Clone, Copy)]
+pub struct Navigator {
+    url: UrlState,
+    run: RunState,
+    player: PlayerState,
+    drag: DragState,
+    quiz: QuizState,
+    lesson: LessonState,
+    panels: PanelState,
+    playback: Playback,
+}
+
+impl Navigator {
+    /// Creates the controller from the owners in the context.
+    pub fn from_context() -> Navigator {
+        Navigator {
+            url: expect_context(),
+            run: expect_context(),
+            player: expect_context(),
+            drag: expect_context(),
+            quiz: expect_context(),
+            lesson: expect_context(),
+            panels: expect_context(),
+            playback: expect_context(),
+        }
+    }
+
+    /// Seeks to the position in the initial query. On the main page, also applies the query's theme
+    /// and follows the back and forward buttons.
+    pub fn start(self) {
+        self.seek_to_query();
+        // An embedded figure adds no history entries, and its script sets the theme.
+        if self.url.place() != Place::Page {
+            return;
+        }
+        Effect::new(move || browser::set_theme(self.url.query().view.theme));
+        Effect::new(move || self.url.sync_history(true));
+        Effect::new(move || {
+            let listener = window_event_listener(leptos::ev::popstate, move |_| {
+                self.load(&browser::query_string());
+                self.url.sync_history(false);
+            });
+            on_cleanup(move || listener.remove());
+        });
+    }
+
+    /// Displays a query with its question and playback position, leaving the history unchanged.
+    pub fn load(self, query_string: &str) {
+        let (query, notices) = Query::parse(query_string);
+        self.player.show_whole_run();
+        self.drag.release();
+        if query.compared().is_none() {
+            self.panels.close(Panel::Compare);
+        }
+        self.url.load(query, &notices);
+        self.quiz.reset(self.url, self.run);
+        self.seek_to_query();
+    }
+
+    /// Seeks to the time in the query, if any. A presentation starts at the first keyframe.
+    fn seek_to_query(self) {
+        let at = self.url.query_untracked().view.t;
+        if !at.is_zero() {
+            self.playback.seek(Time::ZERO + at);
+        } else if untrack(|| self.lesson.is_presenting()) {
+            self.run.when_ready(move || self.player.seek(0.0));
+        }
+    }
+
+    /// Stops playback, displays the whole run of `query`, and records the change in the history.
+    pub fn navigate(self, change: Change, query: Query) {
+        self.player.show_whole_run();
+        if change == Change::Step {
+            self.drag.release();
+        }
+        self.url.commit(change, query);
+        self.quiz.reset(self.url, self.run);
+    }
+
+    /// Navigates to an unrelated run, keeping the theme and presentation mode.
+    pub fn open(self, query: Query) {
+        let View { theme, present, .. } = self.url.query_untracked().view;
+        self.panels.close(Panel::Compare);
+        self.url.reset_picker();
+        self.navigate(Change::Step, Query { view: View { theme, present, ..query.view }, ..query });
+        if let Some(panel) = Panel::opened_by(&query) {
+            self.panels.open(panel);
+        }
+    }
+
+    /// Navigates to the current run with edited parameters.
+    pub fn edit(self, change: Change, edit: impl FnOnce(&mut Params)) {
+        let mut params = self.url.query_untracked().params;
+        edit(&mut params);
+        self.navigate(change, self.url.with_params(change, params));
+    }
+
+    /// Applies a selection, along with the preset values that it implies.
+    pub fn pick(self, change: Change, pick: Pick) {
+        self.edit(change, |params| self.url.apply_pick(params, pick));
+    }
+
+    /// Navigates to the current run with other display options.
+    pub fn edit_view(self, edit: impl FnOnce(&mut View)) {
+        let mut query = *self.url.query_untracked();
+        edit(&mut query.view);
+        self.navigate(Change::Step, query);
+    }
+
+    /// Closes the comparison panel and removes the second run.
+    pub fn stop_comparing(self) {
+        self.panels.close(Panel::Compare);
+        if self.url.query_untracked().view.compare.is_some() {
+            self.edit_view(|view| view.compare = None);
+        }
+    }
+
+    /// Asks the user to predict the stored value.
+    pub fn start_quiz(self) {
+        self.panels.close_all();
+        self.edit_view(|view| view.quiz = Some(Quiz { subject: Subject::Stored, at: None }));
+    }
+
+    /// Records the user's answer and plays the rest of the run.
+    pub fn answer_quiz(self, answer: Answer) {
+        self.quiz.answer(answer);
+        let mut query = *self.url.query_untracked();
+        query.view.quiz = None;
+        self.url.replace(query);
+        self.playback.play(Story::decisive);
+    }
+}

@@ -1,0 +1,122 @@
+//! The action of the next button: skip to the end, continue the lesson, or apply the follow-up.
+
+use leptos::prelude::*;
+
+use super::navigator::Navigator;
+use super::playback::Playback;
+use super::resizer::Resizer;
+use crate::app::browser;
+use crate::app::state::lesson::LessonState;
+use crate::app::state::panels::{Panel, PanelState};
+use crate::app::state::player::PlayerState;
+use crate::app::state::run::RunState;
+use crate::app::state::url::{Change, UrlState};
+use locksim_view::course::Position;
+use locksim_params::Query;
+use locksim_view::diagram::Place;
+use locksim_check::next_step::Action;
+
+/// The player's generation and the open panel. If either changes, the user has moved on.
+type Activity = (u32, Option<Panel>);
+
+/// A click that arrived before the follow-up.
+struct DeferredClick {
+    retry: Box<dyn FnOnce()>,
+    activity: Activity,
+}
+
+/// The controller behind the next button.
+#[derive(Clone, Copy)]
+pub struct NextStep {
+    url: UrlState,
+    run: RunState,
+    player: PlayerState,
+    lesson: LessonState,
+    panels: PanelState,
+    playback: Playback,
+    navigator: Navigator,
+    resizer: Resizer,
+    deferred: StoredValue<Option<DeferredClick>, LocalStorage>,
+}
+
+impl NextStep {
+    /// Creates the controller from the owners in the context.
+    pub fn from_context() -> NextStep {
+        NextStep {
+            url: expect_context(),
+            run: expect_context(),
+            player: expect_context(),
+            lesson: expect_context(),
+            panels: expect_context(),
+            playback: expect_context(),
+            navigator: expect_context(),
+            resizer: expect_context(),
+            deferred: StoredValue::new_local(None),
+        }
+    }
+
+    /// Takes the next step, as soon as it is known.
+    pub fn advance(self) {
+        self.try_advance(Box::new(move || self.advance()));
+    }
+
+    /// Takes the next step. If that is not known yet, returns `false` and calls `retry` once it is.
+    pub fn try_advance(self, retry: Box<dyn FnOnce()>) -> bool {
+        if self.player.progress_untracked().elapsed.is_some() {
+            self.player.show_whole_run();
+            return true;
+        }
+        match untrack(|| self.lesson.step()).map(Position::next) {
+            Some(Some(step)) => self.play_difference(|| {
+                self.panels.close_all();
+                self.navigator.open(*step.stop().query());
+            }),
+            Some(None) => self.player.show_summary(),
+            None if untrack(|| self.url.is_client_view()) => {
+                self.play_difference(|| self.navigator.edit_view(|view| view.veil = false));
+            }
+            None => {
+                let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
+                    self.deferred
+                        .set_value(Some(DeferredClick { retry, activity: self.activity() }));
+                    self.run.follow_ups().send();
+                    return false;
+                };
+                match &follow_up.reply.action {
+                    Action::Grow => {
+                        let losses = follow_up.reply.losses.clone();
+                        self.run.when_ready(move || self.resizer.grow_until_loss(&losses));
+                    }
+                    Action::Show(query) => self.play_difference(|| {
+                        self.navigator.edit(Change::Step, |it| *it = Query::parse(query).0.params);
+                    }),
+                }
+            }
+        }
+        true
+    }
+
+    /// Replays a deferred click if the follow-up has arrived. Call this from an effect.
+    pub fn replay_deferred(self) {
+        if self.run.follow_ups().current().is_some()
+            && let Some(click) = self.deferred.try_update_value(Option::take).flatten()
+            && click.activity == self.activity()
+        {
+            untrack(click.retry);
+        }
+    }
+
+    fn activity(self) -> Activity {
+        (self.player.generation(), untrack(|| self.panels.current()))
+    }
+
+    /// Navigates, then plays the new run from where it differs from the one the user just watched.
+    fn play_difference(self, navigate: impl FnOnce()) {
+        let before = self.run.scene_untracked();
+        navigate();
+        self.playback.play(move |story| story.beats[story.first_news(before.story())].start());
+        if self.url.place() == Place::Page {
+            request_animation_frame(|| browser::reveal("#simulator .strip"));
+        }
+    }
+}

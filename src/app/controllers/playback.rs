@@ -1,0 +1,92 @@
+//! Playback commands. Each waits for a pending scene, and none passes an unanswered question.
+
+use leptos::prelude::*;
+
+use crate::app::state::drag::DragState;
+use crate::app::state::player::PlayerState;
+use crate::app::state::quiz::QuizState;
+use crate::app::state::run::RunState;
+use crate::app::state::timeline::TimelineState;
+use locksim_view::diagram::Story;
+use locksim_model::Time;
+
+/// The controller that plays the current run.
+#[derive(Clone, Copy)]
+pub struct Playback {
+    run: RunState,
+    player: PlayerState,
+    drag: DragState,
+    quiz: QuizState,
+    timeline: TimelineState,
+}
+
+impl Playback {
+    /// Creates the controller from the owners in the context.
+    pub fn from_context() -> Playback {
+        Playback {
+            run: expect_context(),
+            player: expect_context(),
+            drag: expect_context(),
+            quiz: expect_context(),
+            timeline: expect_context(),
+        }
+    }
+
+    /// Pauses, or plays from the current position.
+    pub fn toggle(self) {
+        self.run.when_ready(move || {
+            let progress = self.player.progress_untracked();
+            if progress.is_playing {
+                self.player.pause();
+            } else {
+                self.play(move |_| progress.elapsed.unwrap_or_default());
+            }
+        });
+    }
+
+    /// Plays from the position that `from` selects, up to the end or to an unanswered question.
+    pub fn play(self, from: impl FnOnce(&Story) -> f64 + 'static) {
+        self.run.when_ready(move || {
+            self.drag.release();
+            let scene = self.run.scene_untracked();
+            let from = from(scene.story());
+            self.player.play(scene, from, self.end());
+        });
+    }
+
+    /// Returns the last position that does not reveal the answer to a question, in milliseconds.
+    fn end(self) -> f64 {
+        let scene = self.run.scene_untracked();
+        let story = scene.story();
+        untrack(|| self.quiz.open_question()).map_or(story.length, |question| {
+            story.before(question.puzzle.hidden_from, &self.timeline.axis_untracked())
+        })
+    }
+
+    /// Pauses at a simulation time, unless a question is unanswered.
+    pub fn seek(self, at: Time) {
+        self.run.when_ready(move || {
+            if untrack(|| self.quiz.open_question()).is_none() {
+                let axis = self.timeline.axis_untracked();
+                self.player.seek(self.run.scene_untracked().story().until(at, &axis));
+            }
+        });
+    }
+
+    /// Moves by a number of keyframes. After the last one comes the whole run, or the question.
+    pub fn step(self, keyframes: isize) {
+        self.run.when_ready(move || {
+            let scene = self.run.scene_untracked();
+            let (story, end) = (scene.story(), self.end());
+            let count = (0..story.beats.len()).take_while(|&it| story.after(it) < end).count();
+            let current =
+                self.player.progress_untracked().elapsed.map(|it| story.told(it) as usize);
+            let target = current.unwrap_or(count).saturating_add_signed(keyframes);
+            if target < count {
+                self.player.seek(story.after(target));
+            } else {
+                self.player.show_whole_run();
+            }
+        });
+    }
+}

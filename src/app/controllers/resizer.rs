@@ -1,0 +1,160 @@
+//! Changes the lease or pause duration through its handle on the timeline.
+
+use leptos::prelude::*;
+
+use super::navigator::Navigator;
+use locksim_analysis::run::Interval;
+use crate::app::browser;
+use crate::app::state::drag::DragState;
+use crate::app::state::player::PlayerState;
+use crate::app::state::run::RunState;
+use crate::app::state::timeline::TimelineState;
+use crate::app::state::url::{Change, UrlState};
+use locksim_params::presets::Pick;
+use locksim_params::{Params, Value, ranges, schema};
+use locksim_view::diagram::{Grip, HandleKind, Held, handles, nearest};
+use locksim_model::{Duration, Time};
+use locksim_view::text::shortest_loss;
+
+const LEASE_STEP: Duration = Duration::from_millis(500);
+const PAUSE_STEP: Duration = Duration::from_millis(250);
+
+/// Returns the minimum, maximum and step of a handle's duration.
+pub fn slider_range(kind: HandleKind) -> (Duration, Duration, Duration) {
+    let (range, step) = match kind {
+        HandleKind::Lease => (ranges::LEASE, LEASE_STEP),
+        HandleKind::Pause => (ranges::PAUSE, PAUSE_STEP),
+    };
+    (*range.start(), *range.end(), step)
+}
+
+/// Returns the duration that a handle controls.
+pub fn duration_of(params: &Params, kind: HandleKind) -> Duration {
+    match kind {
+        HandleKind::Lease => params.lease,
+        HandleKind::Pause => params.pause,
+    }
+}
+
+/// The controller for the timeline's handles. Its `x` arguments are pixels from the diagram's left edge.
+#[derive(Clone, Copy)]
+pub struct Resizer {
+    url: UrlState,
+    run: RunState,
+    player: PlayerState,
+    drag: DragState,
+    timeline: TimelineState,
+    navigator: Navigator,
+}
+
+impl Resizer {
+    /// Creates the controller from the owners in the context.
+    pub fn from_context() -> Resizer {
+        Resizer {
+            url: expect_context(),
+            run: expect_context(),
+            player: expect_context(),
+            drag: expect_context(),
+            timeline: expect_context(),
+            navigator: expect_context(),
+        }
+    }
+
+    /// Stops playback and starts a drag, which pins the axis.
+    pub fn grab(self, Grip { handle, .. }: Grip) {
+        self.player.show_whole_run();
+        self.url.end_adjustment();
+        let axis = self.timeline.frame_untracked().diagram.axis.clone();
+        let length = duration_of(&self.url.query_untracked().params, handle.kind);
+        self.drag.grab(Held { handle, length, axis });
+    }
+
+    /// Sets a duration, rounded to the nearest step.
+    pub fn set(self, kind: HandleKind, duration: Duration) {
+        let (min, max, step) = slider_range(kind);
+        let duration = nearest(duration, step, &(min..=max));
+        if duration_of(&self.url.query_untracked().params, kind) == duration {
+            return;
+        }
+        self.drag.update(|held| held.length = duration);
+        let key = match kind {
+            HandleKind::Lease => &schema::LEASE,
+            HandleKind::Pause => &schema::PAUSE,
+        };
+        self.navigator
+            .pick(Change::Adjustment(key.name), Pick::Value(key, Value::Length(duration)));
+    }
+
+    /// Zooms out until the dragged handle is visible.
+    pub fn zoom_to_fit(self) {
+        self.drag.update(|held| {
+            while held.axis.x(held.handle.from + held.length) > held.axis.width() - 20.0 {
+                held.axis = held.axis.zoomed_out(1.2);
+            }
+        });
+    }
+
+    /// Moves the dragged handle.
+    pub fn drag_to(self, x: f64) {
+        if let Some(held) = self.drag.handle_untracked() {
+            let left = self.timeline.frame_untracked().diagram.left;
+            let at = held.axis.time((x - left).min(held.axis.width()));
+            self.set(held.handle.kind, at.since(held.handle.from));
+        }
+    }
+
+    /// Returns the drag with an extended axis, if `x` is far enough right to need one.
+    pub fn extended(self, x: f64) -> Option<Held> {
+        let held = self.drag.handle_untracked()?;
+        let axis = held.axis.grown_for(x - self.timeline.frame_untracked().diagram.left)?;
+        Some(Held { axis, ..held })
+    }
+
+    /// Extends the axis on every animation frame while the pointer stays past its right edge.
+    pub fn auto_extend(self, pointer_x: impl Fn() -> Option<f64> + 'static) {
+        if let Some(x) = pointer_x()
+            && let Some(held) = self.extended(x)
+        {
+            self.drag.grab(held);
+            self.drag_to(x);
+            request_animation_frame(move || self.auto_extend(pointer_x));
+        }
+    }
+
+    /// Animates client A's fault up to the shortest duration that loses data, then reports it.
+    pub fn grow_until_loss(self, losses: &[Interval]) {
+        let handles = handles(&self.run.scene_untracked().run);
+        let handle = handles.into_iter().find(|handle| handle.kind == HandleKind::Pause);
+        let Some((handle, loss)) = handle.zip(losses.first()) else {
+            return;
+        };
+        let limit = loss.from.since(Time::ZERO);
+        let end = limit.round_up(PAUSE_STEP);
+        self.url.end_adjustment();
+        self.navigator.edit(Change::Adjustment(schema::PAUSE.name), |params| params.pause = end);
+        // Pin the axis of the longest fault for the whole animation.
+        let axis = self.timeline.frame_untracked().diagram.axis.clone();
+        let start = end.saturating_sub(PAUSE_STEP * 14).max(PAUSE_STEP);
+        self.drag.grab(Held { handle, length: start, axis });
+        self.grow(start, limit, self.player.generation());
+    }
+
+    fn grow(self, duration: Duration, limit: Duration, generation: u32) {
+        // Any user action cancels the animation.
+        if self.player.generation() != generation || self.drag.handle_untracked().is_none() {
+            return;
+        }
+        self.set(HandleKind::Pause, duration);
+        let generation = self.player.generation();
+        let delay = if browser::prefers_reduced_motion() { 400 } else { 130 };
+        let next = move || {
+            if duration < limit {
+                self.grow(duration + PAUSE_STEP, limit, generation);
+            } else if self.player.generation() == generation {
+                self.drag.release();
+                self.player.show_verdict(shortest_loss(limit, &self.run.scene_untracked().verdict));
+            }
+        };
+        set_timeout(next, std::time::Duration::from_millis(delay));
+    }
+}

@@ -1,0 +1,45 @@
+//! The chunks behind the entry points of the page and the worker.
+
+use web_sys::HtmlElement;
+
+use super::{LoadError, replace_content};
+use crate::app::browser;
+use crate::app::check::CheckPage;
+use crate::app::check::requests::{AnswerTo, PlotOf};
+use crate::app::run_page::mount_run;
+use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
+use crate::app::tasks::worker::{Request as _, reply_as_json};
+
+split!(run_page() -> Mount, from page: mount_run);
+split!(check_page() -> Mount, from check: |root| replace_content(root, CheckPage));
+split!(answer(query: &str) -> String, from check: reply_as_json::<AnswerTo>(query));
+split!(plot(query: &str) -> String, from check: reply_as_json::<PlotOf>(query));
+split!(verdict(query: &str) -> String, from advice: reply_as_json::<VerdictRequest>(query));
+split!(follow_up(query: &str) -> String, from advice: reply_as_json::<FollowUpRequest>(query));
+
+/// A function that replaces the static HTML of a page with its components.
+pub type Mount = fn(HtmlElement);
+
+/// Fetches the components of this page.
+///
+/// # Errors
+///
+/// If the chunk cannot be fetched.
+pub async fn components() -> Result<Mount, LoadError> {
+    if browser::find(".check").is_some() { check_page().await } else { run_page().await }
+}
+
+/// Computes the worker's reply to a message, or an empty string if the request is unknown.
+///
+/// # Errors
+///
+/// If the chunk cannot be fetched.
+pub async fn work(message: &str) -> Result<String, LoadError> {
+    match message.split_once('?') {
+        Some((AnswerTo::NAME, query)) => answer(query).await,
+        Some((PlotOf::NAME, query)) => plot(query).await,
+        Some((VerdictRequest::NAME, query)) => verdict(query).await,
+        Some((FollowUpRequest::NAME, query)) => follow_up(query).await,
+        Some(_) | None => Ok(String::new()),
+    }
+}

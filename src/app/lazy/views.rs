@@ -1,0 +1,120 @@
+//! The views that are fetched on demand.
+
+use std::pin::Pin;
+
+use leptos::html::Div;
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use web_sys::HtmlElement;
+
+use super::{LoadError, replace_content};
+use crate::app::browser;
+use crate::app::components::panels::compare::Compare;
+use crate::app::components::panels::faults::Faults;
+use crate::app::components::panels::log::Log;
+use crate::app::components::panels::options::Options;
+use crate::app::components::panels::share::Share;
+use crate::app::context::ContextBridge;
+use crate::app::course::Course;
+use crate::app::simulator::service_table::ServiceTable;
+
+/// Defines a split function that mounts a component in a container.
+macro_rules! chunk {
+    ($name:ident from $file:ident: $view:expr) => {
+        split!($name(container: HtmlElement, contexts: ContextBridge) -> (), from $file: {
+            replace_content(container, move || {
+                contexts.provide();
+                $view
+            })
+        });
+    };
+}
+
+chunk!(log from run: view! { <Log /> });
+chunk!(options from run: view! { <Options /> });
+chunk!(compare from run: view! { <Compare /> });
+chunk!(faults from faults: view! { <Faults /> });
+chunk!(course from faults: view! { <Course /> });
+chunk!(share from share: view! { <Share /> });
+chunk!(service_table from run: view! { <ServiceTable /> });
+
+/// A view whose code is in a chunk.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Chunk {
+    Log,
+    Options,
+    Compare,
+    Faults,
+    Share,
+    ServiceTable,
+    Course,
+}
+
+/// Resolves to whether the chunk could be loaded.
+type Fetched = Pin<Box<dyn Future<Output = bool>>>;
+
+impl Chunk {
+    fn fetch(self, container: HtmlElement, contexts: ContextBridge) -> Fetched {
+        match self {
+            Chunk::Log => Box::pin(async move { log(container, contexts).await.is_ok() }),
+            Chunk::Options => Box::pin(async move { options(container, contexts).await.is_ok() }),
+            Chunk::Compare => Box::pin(async move { compare(container, contexts).await.is_ok() }),
+            Chunk::Faults => Box::pin(async move { faults(container, contexts).await.is_ok() }),
+            Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),
+            Chunk::Share => Box::pin(async move { share(container, contexts).await.is_ok() }),
+            Chunk::ServiceTable => {
+                Box::pin(async move { service_table(container, contexts).await.is_ok() })
+            }
+        }
+    }
+}
+
+/// The error that replaces a chunk that failed to load. A click anywhere on it retries.
+#[component]
+fn LoadFailed() -> impl IntoView {
+    view! { <p role="alert">"This could not be loaded. " <button class="txt line">"Try again"</button></p> }
+}
+
+/// Fetches a chunk and mounts it in `container`, unless it is loaded or loading.
+pub fn load(
+    chunk: Chunk,
+    container: HtmlElement,
+    contexts: ContextBridge,
+    is_fetched: StoredValue<bool>,
+) {
+    if is_fetched.get_value() {
+        return;
+    }
+    is_fetched.set_value(true);
+    let focused = browser::focused_in(&container);
+    let _ = container.set_attribute("aria-busy", "true");
+    spawn_local(async move {
+        let is_loaded = chunk.fetch(container.clone(), contexts).await;
+        let _ = container.remove_attribute("aria-busy");
+        if !is_loaded {
+            is_fetched.set_value(false);
+            replace_content(container, LoadFailed);
+        } else if let Some(focused) = focused {
+            browser::focus_in(&container, &focused);
+        }
+    });
+}
+
+/// A container that fetches its chunk when `is_wanted` first becomes true.
+#[component]
+pub fn Lazy(chunk: Chunk, is_wanted: Memo<bool>) -> impl IntoView {
+    let contexts = expect_context();
+    let container = NodeRef::<Div>::new();
+    let is_fetched = StoredValue::new(false);
+    let fetch = move || {
+        if let Some(container) = container.get_untracked().filter(|_| is_wanted.get_untracked()) {
+            load(chunk, (*container).clone(), contexts, is_fetched);
+        }
+    };
+    Effect::new(move || {
+        if is_wanted.get() {
+            fetch();
+        }
+    });
+    view! { <div node_ref=container on:click=move |_| fetch()></div> }
+}

@@ -1,0 +1,43 @@
+//! Mounts one of the pages that show a run.
+
+use leptos::prelude::*;
+use web_sys::HtmlElement;
+
+use super::figure::{Figure, Prepared, commands};
+use super::simulator::Simulator;
+use crate::app::browser;
+use crate::app::components::run_view::{Notices, init_page};
+use crate::app::lazy::views::{Chunk, Lazy};
+use locksim_params::Query;
+use locksim_view::diagram::Place;
+
+/// Replaces the content of `root` with the exercises, an embedded figure or the simulator.
+pub fn mount_run(root: HtmlElement) {
+    let query = root.get_attribute("data-figure").unwrap_or_else(browser::query_string);
+    let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
+    let place = if browser::find(".embed").is_some() { Place::Embedded } else { Place::Page };
+    let prepared = Prepared::of_page();
+    root.set_text_content(None);
+    if is_course {
+        mount_to(root, move || view! { <Exercises query place /> }).forget();
+    } else if place == Place::Embedded {
+        mount_to(root, move || view! { <Figure query prepared /> }).forget();
+    } else {
+        mount_to(root, move || view! { <Simulator query /> }).forget();
+    }
+}
+
+/// The root of the exercises, whose content is a chunk of its own.
+#[component]
+fn Exercises(query: String, place: Place) -> impl IntoView {
+    init_page(&query, place);
+    if place == Place::Embedded {
+        commands::listen(query);
+    }
+    view! {
+        <div class="course" class:embed=place == Place::Embedded>
+            <Notices />
+            <Lazy chunk=Chunk::Course is_wanted=Memo::new(|_| true) />
+        </div>
+    }
+}

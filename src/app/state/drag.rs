@@ -1,0 +1,46 @@
+//! The drag in progress on the timeline.
+
+use leptos::prelude::*;
+
+use locksim_view::diagram::{Held, TimeAxis};
+
+/// The owner of the drag state. The time axis is pinned during a drag, so that the target does not
+/// move under the pointer.
+#[derive(Clone, Copy, Default)]
+pub struct DragState {
+    handle: RwSignal<Option<Held>>,
+    fault_axis: RwSignal<Option<TimeAxis>>,
+}
+
+impl DragState {
+    /// Returns the lease or pause handle being dragged, with its pinned axis.
+    pub fn handle(self) -> Option<Held> {
+        self.handle.get()
+    }
+
+    pub fn handle_untracked(self) -> Option<Held> {
+        self.handle.get_untracked()
+    }
+
+    pub fn grab(self, handle: Held) {
+        self.handle.set(Some(handle));
+    }
+
+    /// Updates the handle being dragged, if any.
+    pub fn update(self, update: impl FnOnce(&mut Held)) {
+        self.handle.update(|handle| handle.as_mut().map_or((), update));
+    }
+
+    pub fn release(self) {
+        self.handle.set(None);
+    }
+
+    /// Returns the pinned axis while a fault is being dragged in the fault editor.
+    pub fn fault_axis(self) -> Option<TimeAxis> {
+        self.fault_axis.get()
+    }
+
+    pub fn set_fault_axis(self, axis: Option<TimeAxis>) {
+        self.fault_axis.set(axis);
+    }
+}

@@ -1,0 +1,37 @@
+//! The position in the lesson, and presentation mode. Both are derived from the query.
+
+use leptos::prelude::*;
+
+use super::url::UrlState;
+use locksim_view::course::Position;
+use locksim_view::diagram::Place;
+
+/// The owner of the lesson state. Only the main page has a lesson.
+#[derive(Clone, Copy)]
+pub struct LessonState {
+    step: Memo<Option<Position>>,
+    is_presenting: Memo<bool>,
+}
+
+impl LessonState {
+    pub fn new(url: UrlState) -> LessonState {
+        let is_page = url.place() == Place::Page;
+        LessonState {
+            step: Memo::new(move |_| Position::of(&url.query()).filter(|_| is_page)),
+            is_presenting: Memo::new(move |_| {
+                let view = url.query().view;
+                view.present && view.exercise == 0 && is_page
+            }),
+        }
+    }
+
+    /// Returns the lesson step that has the current run, if any.
+    pub fn step(self) -> Option<Position> {
+        self.step.get()
+    }
+
+    /// Returns whether the run is displayed as full-screen slides.
+    pub fn is_presenting(self) -> bool {
+        self.is_presenting.get()
+    }
+}

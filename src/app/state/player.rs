@@ -1,0 +1,155 @@
+//! The playback position, and the animation that advances it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+
+use crate::app::browser;
+use locksim_view::diagram::Scene;
+use locksim_view::text::Verdict;
+
+/// How long each keyframe is displayed if the user prefers reduced motion.
+const KEYFRAME_DURATION: Duration = Duration::from_millis(2_200);
+
+/// The most that one animation frame advances, in milliseconds. A background tab receives no frames.
+const MAX_FRAME_TIME: f64 = 60.0;
+
+/// The owner of the playback state.
+#[derive(Clone, Copy)]
+pub struct PlayerState {
+    progress: RwSignal<Progress>,
+    speed: StoredValue<f64>,
+    repeats: StoredValue<bool>,
+    generation: StoredValue<u32>,
+}
+
+/// A snapshot of the playback state.
+#[derive(Clone, Default)]
+pub struct Progress {
+    /// The position in milliseconds of playback time, or `None` if the whole run is displayed.
+    pub elapsed: Option<f64>,
+    pub is_playing: bool,
+    pub has_played: bool,
+    /// Replaces the run's verdict until the position changes.
+    pub verdict_override: Option<Verdict>,
+    /// Whether the lesson summary replaces the run, until the position changes.
+    pub shows_summary: bool,
+}
+
+impl PlayerState {
+    pub fn new() -> PlayerState {
+        PlayerState {
+            progress: RwSignal::default(),
+            speed: StoredValue::new(1.0),
+            repeats: StoredValue::new(false),
+            generation: StoredValue::new(0),
+        }
+    }
+
+    pub fn progress(self) -> Progress {
+        self.progress.get()
+    }
+
+    pub fn progress_untracked(self) -> Progress {
+        self.progress.get_untracked()
+    }
+
+    /// Returns a counter that every start, pause and seek increments. An animation stops when it
+    /// changes.
+    pub fn generation(self) -> u32 {
+        self.generation.get_value()
+    }
+
+    /// Sets the playback speed as a multiple of the normal speed.
+    pub fn set_speed(self, speed: f64) {
+        self.speed.set_value(speed);
+    }
+
+    pub fn set_repeats(self, repeats: bool) {
+        self.repeats.set_value(repeats);
+    }
+
+    pub fn show_whole_run(self) {
+        self.stop_at(None);
+    }
+
+    pub fn pause(self) {
+        self.stop_at(self.progress_untracked().elapsed);
+    }
+
+    /// Pauses at a position, in milliseconds of playback time.
+    pub fn seek(self, elapsed: f64) {
+        self.stop_at(Some(elapsed));
+    }
+
+    /// Displays the whole run with another verdict.
+    pub fn show_verdict(self, verdict: Verdict) {
+        self.show_whole_run();
+        self.progress.update(|it| it.verdict_override = Some(verdict));
+    }
+
+    /// Replaces the run with the lesson summary, and focuses its heading.
+    pub fn show_summary(self) {
+        self.show_whole_run();
+        self.progress.update(|it| it.shows_summary = true);
+        request_animation_frame(|| browser::focus(".summary h2"));
+    }
+
+    fn stop_at(self, elapsed: Option<f64>) {
+        self.generation.update_value(|generation| *generation += 1);
+        self.progress.update(|it| {
+            *it = Progress { elapsed, has_played: it.has_played, ..Progress::default() };
+        });
+    }
+
+    /// Plays between two positions, in milliseconds of playback time.
+    pub fn play(self, scene: Arc<Scene>, from: f64, until: f64) {
+        self.seek(from);
+        self.progress.update(|it| (it.is_playing, it.has_played) = (true, true));
+        let until = until.min(scene.story().length);
+        if browser::prefers_reduced_motion() {
+            let first = scene.story().beats.iter().rposition(|it| it.start() <= from).unwrap_or(0);
+            self.step_keyframes(scene, first, until, self.generation());
+        } else {
+            self.animate(until, browser::now(), self.generation());
+        }
+    }
+
+    fn animate(self, until: f64, last_frame: f64, generation: u32) {
+        request_animation_frame(move || {
+            // An inline figure can be unmounted while it plays, which disposes of its signals.
+            if self.generation.try_get_value() != Some(generation) {
+                return;
+            }
+            let Some(mut elapsed) = self.progress_untracked().elapsed else {
+                return;
+            };
+            let now = browser::now();
+            elapsed += (now - last_frame).clamp(0.0, MAX_FRAME_TIME) * self.speed.get_value();
+            if elapsed >= until {
+                if !self.repeats.get_value() {
+                    return self.show_whole_run();
+                }
+                elapsed = 0.0;
+            }
+            self.progress.update(|it| it.elapsed = Some(elapsed));
+            self.animate(until, now, generation);
+        });
+    }
+
+    /// Displays the keyframes from `index` on, without motion between them.
+    fn step_keyframes(self, scene: Arc<Scene>, index: usize, until: f64, generation: u32) {
+        if self.generation.try_get_value() != Some(generation) {
+            return;
+        }
+        let index = match scene.story().after(index) >= until {
+            false => index,
+            true if self.repeats.get_value() => 0,
+            true => return self.show_whole_run(),
+        };
+        self.progress.update(|it| it.elapsed = Some(scene.story().after(index)));
+        let delay = KEYFRAME_DURATION.div_f64(self.speed.get_value());
+        set_timeout(move || self.step_keyframes(scene, index + 1, until, generation), delay);
+    }
+}

@@ -1,0 +1,47 @@
+//! The quiz question about a run. The run's outcome stays hidden until it is answered.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::run::RunState;
+use super::url::UrlState;
+use locksim_analysis::quiz::Answer;
+use locksim_view::diagram::Question;
+
+/// The owner of the current question and the user's answer.
+#[derive(Clone, Copy, Default)]
+pub struct QuizState(RwSignal<Option<(Arc<Question>, Option<Answer>)>>);
+
+impl QuizState {
+    /// Returns the question while it is unanswered.
+    pub fn open_question(self) -> Option<Arc<Question>> {
+        self.0.get().filter(|(_, answer)| answer.is_none()).map(|(question, _)| question)
+    }
+
+    /// Returns the question and the user's answer, once there is one.
+    pub fn answered(self) -> Option<(Arc<Question>, Answer)> {
+        self.0.get().and_then(|(question, answer)| Some((question, answer?)))
+    }
+
+    /// Asks the question that the query requests, or none.
+    pub fn reset(self, url: UrlState, run: RunState) {
+        let ask = move || {
+            let question = |quiz| (Arc::new(Question::new(&run.scene_untracked().run, quiz)), None);
+            self.0.set(url.query_untracked().view.quiz.map(question));
+        };
+        // A question about a placeholder scene is not displayed, but it already hides all spoilers.
+        ask();
+        if untrack(|| run.is_pending()) {
+            run.when_ready(ask);
+        }
+    }
+
+    pub fn answer(self, given: Answer) {
+        self.0.update(|quiz| quiz.iter_mut().for_each(|(_, answer)| *answer = Some(given)));
+    }
+
+    pub fn clear(self) {
+        self.0.set(None);
+    }
+}

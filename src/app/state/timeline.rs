@@ -1,0 +1,122 @@
+//! The timeline's layout and its current frame, derived from the other owners.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::drag::DragState;
+use super::lesson::LessonState;
+use super::panels::{Panel, PanelState};
+use super::player::PlayerState;
+use super::quiz::QuizState;
+use super::run::RunState;
+use locksim_analysis::Run;
+use locksim_view::diagram::{Picture, Place, Playhead, Shown, TimeAxis};
+use locksim_model::Time;
+
+/// The width of the timeline until it is measured, in pixels.
+const DEFAULT_WIDTH: f64 = 1_080.0;
+
+/// What the timeline currently displays.
+pub struct Frame {
+    pub diagram: Picture,
+    /// The playback position, or `None` if the whole run is displayed.
+    pub playhead: Option<Playhead>,
+}
+
+/// The owner of the timeline's width, axis and frame.
+#[derive(Clone, Copy)]
+pub struct TimelineState {
+    width: RwSignal<f64>,
+    divergence: RwSignal<Option<Time>>,
+    axis: Memo<Arc<TimeAxis>>,
+    frame: Memo<Arc<Frame>>,
+}
+
+impl TimelineState {
+    pub fn new(
+        run: RunState,
+        player: PlayerState,
+        drag: DragState,
+        quiz: QuizState,
+        lesson: LessonState,
+        panels: PanelState,
+    ) -> TimelineState {
+        let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
+        let peers = scale_peers(run, lesson);
+        let axis = memo_without_eq(move |_| {
+            drag.fault_axis().unwrap_or_else(|| run.scene().axis_with(&peers.get(), width.get()))
+        });
+        let frame = memo_without_eq(move |_| {
+            let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
+            let elapsed = player.progress().elapsed;
+            if let (None, Some(question)) = (elapsed, quiz.open_question()) {
+                let diagram = scene.asked(&question, width.get(), &axis);
+                return Frame { diagram, playhead: Some(question.moment.clone()) };
+            }
+            let playhead = elapsed.map(|elapsed| scene.story().moment(elapsed, &axis));
+            let follow_up = handle.as_ref().and_then(|_| run.follow_ups().recent());
+            let diagram = scene.picture(Shown {
+                width: width.get(),
+                axis: &axis,
+                moment: playhead.as_ref(),
+                has_handles: scene.place == Place::Page && !panels.is_open(Panel::Faults),
+                held: handle.as_ref(),
+                losses: follow_up.as_ref().map_or(&[], |it| &it.reply.losses),
+                difference: divergence.get(),
+            });
+            Frame { diagram, playhead }
+        });
+        TimelineState { width, divergence, axis, frame }
+    }
+
+    pub fn frame(self) -> Arc<Frame> {
+        self.frame.get()
+    }
+
+    pub fn frame_untracked(self) -> Arc<Frame> {
+        self.frame.get_untracked()
+    }
+
+    /// Returns the time axis. A dragged handle pins an axis of its own, which is in the frame.
+    pub fn axis_untracked(self) -> Arc<TimeAxis> {
+        self.axis.get_untracked()
+    }
+
+    /// Returns the layout width in pixels.
+    pub fn width(self) -> f64 {
+        self.width.get()
+    }
+
+    pub fn set_width(self, width: f64) {
+        if width != self.width.get_untracked() {
+            self.width.set(width);
+        }
+    }
+
+    /// Marks the time at which two compared runs diverge.
+    pub fn set_divergence(self, at: Option<Time>) {
+        self.divergence.set(at);
+    }
+}
+
+/// Creates a memo that notifies its subscribers after every recomputation.
+fn memo_without_eq<T: Send + Sync + 'static>(
+    compute: impl Fn(Option<&Arc<T>>) -> T + Send + Sync + 'static,
+) -> Memo<Arc<T>> {
+    Memo::new_with_compare(move |previous| Arc::new(compute(previous)), |_, _| true)
+}
+
+/// Returns the runs whose time scale the timeline shares, so that a shorter pause looks shorter:
+/// those of the chapter, or the run before the user changed a duration.
+fn scale_peers(run: RunState, lesson: LessonState) -> Memo<Arc<Vec<Run>>> {
+    memo_without_eq(move |previous: Option<&Arc<Vec<Run>>>| {
+        let scene = run.scene();
+        if let Some(step) = lesson.step().filter(|_| !scene.run.is_veiled) {
+            return step.chapter().runs();
+        }
+        let kept =
+            previous.into_iter().flat_map(|runs| runs.iter()).find(|it| scene.keeps_scale_of(it));
+        vec![kept.unwrap_or(&scene.run).clone()]
+    })
+}

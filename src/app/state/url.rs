@@ -1,0 +1,233 @@
+//! The query, its notices, and the browser history.
+
+use leptos::prelude::*;
+
+use crate::app::browser;
+use locksim_check::query::CheckQuery;
+use locksim_params::presets::{Pick, Picker};
+use locksim_params::{Chain, Controls, Notice, Params, Query, Resolved, ResolvedQuery, View};
+use locksim_view::diagram::Place;
+use locksim_model::Duration;
+use locksim_view::text::why_unavailable;
+
+/// How an edit is recorded in the browser history.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Change {
+    /// A new history entry.
+    Step,
+    /// A continuous adjustment of the named key. Consecutive adjustments share one entry.
+    Adjustment(&'static str),
+}
+
+/// The position in the undo history.
+#[derive(Clone, Copy, Default)]
+pub struct HistoryPosition {
+    /// The number of edits that can be undone.
+    pub index: u32,
+    /// The index after redoing every undone edit.
+    pub last: u32,
+}
+
+/// The owner of the query. Every write goes through [`UrlState::set`].
+#[derive(Clone, Copy)]
+pub struct UrlState {
+    place: Place,
+    query: RwSignal<ResolvedQuery>,
+    is_client_view: Memo<bool>,
+    notices: RwSignal<Vec<String>>,
+    history: RwSignal<HistoryPosition>,
+    /// The key of the adjustment in progress.
+    adjusting: StoredValue<Option<&'static str>>,
+    previous_params: StoredValue<Option<Params>>,
+    /// Keeps a compared run in sync with edits of the main run.
+    chain: StoredValue<Chain>,
+    /// Remembers which values the user set explicitly, so that presets do not overwrite them.
+    picker: StoredValue<Picker>,
+}
+
+impl UrlState {
+    pub fn new(query_string: &str, place: Place) -> UrlState {
+        let (query, notices) = Query::parse(query_string);
+        let query = RwSignal::new(query);
+        UrlState {
+            place,
+            query,
+            is_client_view: Memo::new(move |_| query.get().view.is_veiled()),
+            notices: RwSignal::new(notices.iter().map(ToString::to_string).collect()),
+            history: RwSignal::default(),
+            adjusting: StoredValue::new(None),
+            previous_params: StoredValue::new(None),
+            chain: StoredValue::default(),
+            picker: StoredValue::default(),
+        }
+    }
+
+    /// Returns where the run is displayed. Only [`Place::Page`] adds entries to the history.
+    pub fn place(self) -> Place {
+        self.place
+    }
+
+    pub fn query(self) -> ResolvedQuery {
+        self.query.get()
+    }
+
+    /// Returns the validated run of the query.
+    pub fn run(self) -> Resolved {
+        self.query.with(|query| *query.run())
+    }
+
+    pub fn query_untracked(self) -> ResolvedQuery {
+        self.query.get_untracked()
+    }
+
+    /// Subscribes to the query without reading it.
+    pub fn track(self) {
+        self.query.track();
+    }
+
+    /// Returns whether only what client A can observe is displayed.
+    pub fn is_client_view(self) -> bool {
+        self.is_client_view.get()
+    }
+
+    /// Returns whether the user may change the named setting or open the named panel. The author of
+    /// an embedded figure decides that. Not reactive.
+    pub fn offers(self, name: &str) -> bool {
+        let controls = self.query_untracked().view.controls;
+        self.place == Place::Page || controls.has(name) && !controls.is_locked(name)
+    }
+
+    /// Returns whether this is an embedded figure without any controls.
+    pub fn is_read_only(self) -> bool {
+        self.query().view.controls == Controls::NONE && self.place == Place::Embedded
+    }
+
+    /// Returns the URL of *Check my lock* for the current settings.
+    pub fn checker_url(self) -> String {
+        ["check.html?", &CheckQuery::of_run(&self.run()).print()].concat()
+    }
+
+    /// Returns the parameters before the last edit. Not reactive.
+    pub fn previous_params(self) -> Option<Params> {
+        self.previous_params.get_value()
+    }
+
+    pub fn history(self) -> HistoryPosition {
+        self.history.get()
+    }
+
+    /// Returns the warnings about the URL or the last edit.
+    pub fn notices(self) -> Vec<String> {
+        self.notices.get()
+    }
+
+    pub fn update_notices(self, update: impl FnOnce(&mut Vec<String>)) {
+        self.notices.update(update);
+    }
+
+    /// Validates and sets the query without changing the address bar.
+    pub fn set(self, query: Query) {
+        self.query.set(query.resolve());
+    }
+
+    /// Sets the query and replaces the current history entry.
+    pub fn replace(self, query: Query) {
+        self.set(query);
+        browser::set_query_string(&query.print(), false);
+    }
+
+    /// Changes display options without adding a history entry.
+    pub fn update_view(self, update: impl FnOnce(&mut View)) {
+        let before = *self.query_untracked();
+        let mut query = before;
+        update(&mut query.view);
+        if query != before {
+            self.replace(query);
+        }
+    }
+
+    /// Adopts a query that came from outside, such as the back button, leaving the history unchanged.
+    pub fn load(self, query: ResolvedQuery, notices: &[Notice]) {
+        self.end_adjustment();
+        self.previous_params.set_value(Some(self.query_untracked().params));
+        self.reset_picker();
+        self.query.set(query);
+        self.notices.set(notices.iter().map(ToString::to_string).collect());
+    }
+
+    /// Sets the query as the result of an edit, and records the edit in the history.
+    pub fn commit(self, change: Change, mut query: Query) {
+        let before = self.query_untracked();
+        let adjusting = match change {
+            Change::Step => None,
+            Change::Adjustment(key) => Some(key),
+        };
+        let is_new_entry = adjusting.is_none() || adjusting != self.adjusting.get_value();
+        self.adjusting.set_value(adjusting);
+        if is_new_entry && query.params != before.params {
+            self.previous_params.set_value(Some(before.params));
+        }
+        query.view.t = Duration::ZERO;
+        query.params.library = query.params.library().map(|it| it.id);
+        // Notices about earlier parameters may no longer apply.
+        if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
+            self.notices.set(Vec::new());
+        }
+        // The storage policy may need a feature that the new service lacks.
+        if query.params.service != before.params.service
+            && query.params.storage == before.params.storage
+            && let Some(why) = why_unavailable(before.run().params().storage, &query.params)
+        {
+            self.notices.set(vec![format!("{why} So the storage checks nothing now.")]);
+        }
+        self.set(query);
+        let query_string = query.print();
+        if query_string != before.print() {
+            // The history of an embedded figure belongs to its host page.
+            let push = is_new_entry && self.place == Place::Page;
+            browser::set_query_string(&query_string, push);
+            self.sync_history(push);
+        }
+    }
+
+    /// Returns the query with new parameters. A compared run receives the same edit, so that the two
+    /// runs still differ in only one respect.
+    pub fn with_params(self, change: Change, params: Params) -> Query {
+        let current = *self.query_untracked();
+        let mut query = current;
+        self.chain.update_value(|chain| query = chain.turn(current, params));
+        // A student who tries again withdraws the claim that the exercise is impossible.
+        query.view.impossible = false;
+        // An edit that would make both runs equal swaps them instead.
+        if change == Change::Step && current.other().is_some() && query.other().is_none() {
+            query.put_beside(current.params);
+        }
+        query
+    }
+
+    /// Applies a selection to `params`, along with the preset values that it implies.
+    pub fn apply_pick(self, params: &mut Params, pick: Pick) {
+        self.picker.update_value(|picker| *params = picker.pick(params, pick));
+    }
+
+    /// Forgets which values the user set explicitly.
+    pub fn reset_picker(self) {
+        self.picker.set_value(Picker::default());
+    }
+
+    /// Makes the next adjustment start a new history entry.
+    pub fn end_adjustment(self) {
+        self.adjusting.set_value(None);
+    }
+
+    /// Reads the history position from the browser. A new entry discards everything to redo.
+    pub fn sync_history(self, is_new_entry: bool) {
+        let index = browser::history_index();
+        self.history.update(|it| {
+            *it = HistoryPosition {
+                index,
+                last: if is_new_entry { index } else { it.last.max(index) },
+            }
+        });
+    }
+}

@@ -1,0 +1,47 @@
+//! The worker requests of pages that show a run.
+
+use super::worker::Request;
+use locksim_analysis::Run;
+use locksim_params::{Query, Resolved};
+use locksim_view::diagram::Runs;
+use locksim_check::next_step::FollowUp;
+use locksim_view::text::Verdict;
+
+/// The placeholder for a verdict that is still being computed.
+pub const PENDING_TEXT: &str = "Working out this run …";
+
+/// Requests a verdict that exceeds the main thread's step budget.
+#[derive(Clone, Copy, PartialEq)]
+pub struct VerdictRequest(pub Runs);
+
+impl Request for VerdictRequest {
+    type Reply = Verdict;
+    const NAME: &'static str = "verdict";
+    const DEBOUNCE: u32 = 0;
+
+    fn query_string(&self) -> String {
+        self.0.link()
+    }
+
+    fn reply(query_string: &str) -> Verdict {
+        Runs::of(&Query::parse(query_string).0).verdict()
+    }
+}
+
+/// Requests the suggested next step after a run.
+#[derive(Clone, Copy, PartialEq)]
+pub struct FollowUpRequest(pub Resolved);
+
+impl Request for FollowUpRequest {
+    type Reply = FollowUp;
+    const NAME: &'static str = "follow-up";
+    const DEBOUNCE: u32 = 0;
+
+    fn query_string(&self) -> String {
+        self.0.print()
+    }
+
+    fn reply(query_string: &str) -> FollowUp {
+        FollowUp::of(&Run::of(Query::parse(query_string).0.run()))
+    }
+}

@@ -1,0 +1,206 @@
+//! Runs computations that can take seconds in a web worker, which loads the same WebAssembly.
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use gloo_events::EventListener;
+use gloo_timers::callback::Timeout;
+use leptos::prelude::*;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use wasm_bindgen::{JsCast as _, JsValue};
+use web_sys::MessageEvent;
+use web_sys::js_sys::Function;
+
+/// How long a worker may continue with an outdated request, in milliseconds. Starting a new worker
+/// takes longer than most requests.
+const GRACE_PERIOD: u32 = 200;
+
+/// How long an outdated response may stand in for the current one, in milliseconds.
+const STALE_AFTER: u32 = 300;
+
+thread_local! {
+    static FACTORY: OnceCell<Function> = const { OnceCell::new() };
+}
+
+/// Registers the function that creates a worker, because only the page's script knows its URL.
+pub fn set_factory(factory: Function) {
+    FACTORY.with(|it| drop(it.set(factory)));
+}
+
+/// A request to a worker. Its message is the name, a question mark and a query string.
+pub trait Request: Copy + PartialEq + Send + Sync + 'static {
+    type Reply: Serialize + DeserializeOwned + Send + Sync + 'static;
+
+    /// The name by which `lazy::entry::work` dispatches the request.
+    const NAME: &'static str;
+
+    /// How long a changed request has to stay the same before it is sent, in milliseconds.
+    const DEBOUNCE: u32;
+
+    /// Serializes the request.
+    fn query_string(&self) -> String;
+
+    /// Computes the reply. This runs in the worker.
+    fn reply(query_string: &str) -> Self::Reply;
+}
+
+/// Computes the reply to a serialized request, as JSON.
+pub fn reply_as_json<R: Request>(query_string: &str) -> String {
+    serde_json::to_string(&R::reply(query_string)).unwrap_or_default()
+}
+
+/// A web worker that is terminated on drop.
+struct Worker {
+    handle: web_sys::Worker,
+    _listeners: [EventListener; 2],
+}
+
+impl Worker {
+    /// Starts a worker. `on_reply` receives `None` if the worker fails.
+    fn start(on_reply: impl Fn(Option<String>) + Copy + 'static) -> Option<Worker> {
+        let handle: web_sys::Worker =
+            FACTORY.with(|it| it.get()?.call0(&JsValue::NULL).ok())?.unchecked_into();
+        let messages = EventListener::new(&handle, "message", move |event| {
+            on_reply(event.unchecked_ref::<MessageEvent>().data().as_string());
+        });
+        let errors = EventListener::new(&handle, "error", move |_| on_reply(None));
+        Some(Worker { handle, _listeners: [messages, errors] })
+    }
+}
+
+impl Drop for Worker {
+    fn drop(&mut self) {
+        self.handle.terminate();
+    }
+}
+
+/// A reply together with its request.
+pub struct Response<R: Request> {
+    pub request: R,
+    pub reply: R::Reply,
+}
+
+/// The worker's response to a reactive request. Work on an outdated request is canceled.
+#[derive(Clone, Copy)]
+pub struct WorkerResource<R: Request> {
+    latest: RwSignal<Option<Arc<Response<R>>>>,
+    /// Whether `latest` is too old to stand in for the current response.
+    is_stale: RwSignal<bool>,
+    has_failed: RwSignal<bool>,
+    request: Memo<Option<R>>,
+    in_flight: StoredValue<Option<R>>,
+    worker: StoredValue<Option<Worker>, LocalStorage>,
+}
+
+impl<R: Request> WorkerResource<R> {
+    /// Creates the resource. No worker starts while the request is `None`.
+    pub fn new(request: Memo<Option<R>>) -> Self {
+        let resource = WorkerResource {
+            latest: RwSignal::new(None),
+            is_stale: RwSignal::new(false),
+            has_failed: RwSignal::new(false),
+            request,
+            in_flight: StoredValue::new(None),
+            worker: StoredValue::new_local(None),
+        };
+        // Dropping the previous request's timers cancels them.
+        Effect::new(move |before: Option<[Timeout; 2]>| {
+            // A response from before a gap in the requests is stale.
+            if request.read().is_none() {
+                resource.is_stale.set(true);
+            }
+            let debounce = if before.is_some() { R::DEBOUNCE } else { 0 };
+            let delay = if resource.in_flight.get_value().is_some() {
+                debounce.max(GRACE_PERIOD)
+            } else {
+                debounce
+            };
+            let expire = move || resource.is_stale.set(untrack(|| resource.current()).is_none());
+            [Timeout::new(delay, move || resource.send()), Timeout::new(STALE_AFTER, expire)]
+        });
+        resource
+    }
+
+    /// Returns the most recent response, which may belong to an earlier request.
+    pub fn latest(self) -> Option<Arc<Response<R>>> {
+        self.latest.get()
+    }
+
+    /// Supplies a precomputed response, so that its request needs no worker.
+    pub fn preload(self, response: Option<Arc<Response<R>>>) {
+        self.latest.set(response);
+    }
+
+    /// Returns the response to the current request, if it has arrived.
+    pub fn current(self) -> Option<Arc<Response<R>>> {
+        let request = self.request.get();
+        self.latest.get().filter(|it| Some(it.request) == request)
+    }
+
+    /// Returns the current response or, briefly, the previous one, so that rapid edits do not
+    /// flicker.
+    pub fn recent(self) -> Option<Arc<Response<R>>> {
+        self.current().or_else(|| self.latest.get().filter(|_| !self.is_stale.get()))
+    }
+
+    /// Returns whether the current request failed.
+    pub fn has_failed(self) -> bool {
+        self.has_failed.get()
+    }
+
+    /// Returns the text to display without a response: `pending`, or an error if the worker failed.
+    pub fn status(self, pending: &'static str) -> &'static str {
+        match self.has_failed() {
+            true => "This could not be worked out. Change a value, or reload the page.",
+            false => pending,
+        }
+    }
+
+    /// Returns the current request if it has no response yet.
+    fn unanswered(self) -> Option<R> {
+        untrack(|| self.request.get().filter(|_| self.current().is_none()))
+    }
+
+    /// Sends the current request, unless it is answered or in flight.
+    pub fn send(self) {
+        let missing = self.unanswered();
+        let sent = self.in_flight.get_value();
+        if sent.is_some() && sent != missing {
+            self.stop();
+        }
+        let Some(request) = missing.filter(|_| sent != missing) else {
+            return;
+        };
+        if self.worker.read_value().is_none() {
+            self.worker.set_value(Worker::start(move |json| self.receive(json)));
+        }
+        let message = [R::NAME, "?", &request.query_string()].concat().into();
+        let is_sent = self
+            .worker
+            .read_value()
+            .as_ref()
+            .is_some_and(|it| it.handle.post_message(&message).is_ok());
+        self.in_flight.set_value(is_sent.then_some(request));
+        self.has_failed.set(!is_sent);
+    }
+
+    fn receive(self, json: Option<String>) {
+        let reply = json.and_then(|it| serde_json::from_str(&it).ok());
+        let Some((request, reply)) = self.in_flight.get_value().zip(reply) else {
+            self.stop();
+            return self.has_failed.set(true);
+        };
+        self.in_flight.set_value(None);
+        self.latest.set(Some(Arc::new(Response { request, reply })));
+        self.is_stale.set(false);
+        if R::DEBOUNCE == 0 {
+            self.send();
+        }
+    }
+
+    fn stop(self) {
+        self.worker.set_value(None);
+        self.in_flight.set_value(None);
+    }
+}
