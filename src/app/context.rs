@@ -4,6 +4,7 @@
 //! handler or a timer, because those have no reactive owner to search.
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
 
 use super::controllers::navigator::Navigator;
 use super::controllers::next_step::NextStep;
@@ -18,7 +19,6 @@ use super::state::quiz::QuizState;
 use super::state::run::RunState;
 use super::state::timeline::TimelineState;
 use super::state::url::UrlState;
-use locksim_view::diagram::Place;
 
 /// Creates the state for a query string, and provides it to the current reactive owner. An inline
 /// figure calls this too, and so shadows the state of the page around it.

@@ -18,14 +18,13 @@ mod state;
 mod tasks;
 
 #[cfg(feature = "ssr")]
-use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
-use web_sys::js_sys::Function;
-
-#[cfg(feature = "ssr")]
 pub(crate) use figure::{Figure, Prepared};
 pub use lazy::entry::{Mount, components, work};
+#[cfg(feature = "ssr")]
+use leptos::prelude::*;
 pub use preview::preview;
+use wasm_bindgen::JsCast as _;
+use web_sys::js_sys::Function;
 
 /// Prerenders the simulator with the default run.
 #[cfg(feature = "ssr")]

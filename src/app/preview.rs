@@ -1,13 +1,13 @@
 //! Puts the run of a link into the static HTML, while the components are still on their way.
 
+use locksim_params::{Query, ResolvedQuery};
+use locksim_view::course::Position;
+use locksim_view::diagram::{Place, Runs, Scene, Shown, Theme};
+use locksim_view::text::{premise, sentence};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
-use locksim_view::course::Position;
-use locksim_params::{Query, ResolvedQuery};
-use locksim_view::diagram::{Place, Runs, Scene, Shown, Theme};
-use locksim_view::text::{premise, sentence};
 
 /// Shows sentence, picture and verdict. Returns whether it did: a long run, and all that is not a
 /// whole run at rest, wait for the components.

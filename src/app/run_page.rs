@@ -1,6 +1,8 @@
 //! Mounts one of the pages that show a run.
 
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::diagram::Place;
 use web_sys::HtmlElement;
 
 use super::figure::{Figure, Prepared, commands};
@@ -8,8 +10,6 @@ use super::simulator::Simulator;
 use crate::app::browser;
 use crate::app::components::run_view::{Notices, init_page};
 use crate::app::lazy::views::{Chunk, Lazy};
-use locksim_params::Query;
-use locksim_view::diagram::Place;
 
 /// Replaces the content of `root` with the exercises, an embedded figure or the simulator.
 pub fn mount_run(root: HtmlElement) {

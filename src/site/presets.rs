@@ -22,7 +22,10 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
         })
     };
     let named = |run: Params| {
-        ([run.service.word(), run.scenario.word(), run.storage.word()].join("-"), run.resolve().into())
+        (
+            [run.service.word(), run.scenario.word(), run.storage.word()].join("-"),
+            run.resolve().into(),
+        )
     };
     cells().flat_map(with_each).filter(|run| run.allows(run.storage)).map(named).collect()
 }
@@ -32,7 +35,8 @@ pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, preset)| {
         let prepared = Prepared::of(&preset);
         [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
-            let preset = preset.edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
+            let preset =
+                preset.edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
             let html = Owner::new().with(|| {
                 view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }.to_html()
             });

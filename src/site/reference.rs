@@ -1,10 +1,10 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
 use askama::Template;
+use locksim_params::{KEYS, Kind, schema};
 use serde_json::json;
 
 use super::contract::{ATTRIBUTES, EVENTS, Told};
-use locksim_params::{KEYS, Kind, schema};
 
 /// The attributes of the element, for TypeScript.
 #[derive(Template)]

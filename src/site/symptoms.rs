@@ -106,7 +106,8 @@ impl Symptoms<'_> {
         for case in self.record.iter().filter(|it| it.line_with(message).is_some()) {
             let run = case.resolved();
             let cause = cause_name(run.setup().faults.first().map(|fault| fault.kind));
-            if run.params().library() == Some(library) && causes.iter().all(|(known, _)| *known != cause)
+            if run.params().library() == Some(library)
+                && causes.iter().all(|(known, _)| *known != cause)
             {
                 causes.push((cause, run.print()));
             }

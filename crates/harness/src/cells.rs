@@ -2,7 +2,7 @@
 
 use locksim_analysis::table;
 use locksim_model::{Duration, Policy, ServiceKind, WorkloadKind};
-use locksim_params::{Params, Query, Scenario, ServiceOption};
+use locksim_params::{Params, Resolved, Scenario, ServiceOption};
 
 use crate::protocol::Service;
 
@@ -49,11 +49,11 @@ pub struct Cell {
 }
 
 impl Cell {
-    /// The link of the cell's run.
-    pub fn query(self) -> Query {
+    /// Returns the cell's run.
+    pub fn run(self) -> Resolved {
         let Cell { service, scenario, storage, scale } = self;
         let params = Params { service, scenario, storage, latency: LATENCY, ..Params::default() };
-        Query { params: scale.of(params), ..Query::default() }
+        scale.of(params).resolve()
     }
 }
 
@@ -87,7 +87,7 @@ pub fn all() -> Vec<Cell> {
 pub fn sample() -> Vec<Cell> {
     let tells_most = |service| {
         let params = Params { service, ..Params::default() };
-        if params.profile().has_tokens { Policy::Fencing } else { Policy::Any }
+        if params.allows(Policy::Fencing) { Policy::Fencing } else { Policy::Any }
     };
     all()
         .into_iter()
@@ -112,13 +112,13 @@ mod tests {
         for cell in all() {
             let Cell { service, scenario, storage, .. } = cell;
             let page = Params { service, scenario, storage, ..Params::default() };
-            let page = Outcome::of(page.checked().expect("a possible run").setup());
-            let here = Outcome::of(cell.query().setup());
+            let page = Outcome::of(*page.try_resolve().expect("a possible run").setup());
+            let here = Outcome::of(*cell.run().setup());
             assert_eq!(
                 (here.stored, here.class()),
                 (page.stored, page.class()),
                 "{}",
-                cell.query().print()
+                cell.run().print()
             );
         }
     }

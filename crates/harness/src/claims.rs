@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use locksim_conformance::ClaimResult;
 use locksim_model::{ClientId, Event, EventKind, ServiceKind, SpanKind, Time, Trace};
-use locksim_params::{Keyword, Params, Query};
+use locksim_params::{Keyword, Query, Resolved};
 use tokio::time::sleep;
 
 use crate::compare::compare;
@@ -440,14 +440,14 @@ pub async fn try_all(
 /// that they meet their servers in different states.
 async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<String>)> {
     sleep(APART * place).await;
-    let params = read(query)?;
+    let resolved = read(query)?;
     let servers = async || {
-        let servers = Servers::start(sandbox, Needs::of(&params)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&resolved)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(sandbox, params, "lock", servers).await;
+    let observed = run::run(sandbox, resolved, "lock", servers).await;
     let observed = observed.with_context(|| format!("the run of {query} failed"))?;
-    let compared = compare(&crate::compare::model(params), &observed);
+    let compared = compare(&crate::compare::model(resolved), &observed);
     Ok((Tried { observed }, compared.complaints()))
 }
 
@@ -456,11 +456,11 @@ async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<S
 /// # Errors
 ///
 /// Names the mistakes, if there are any.
-pub fn read(query: &str) -> Result<Params> {
+pub fn read(query: &str) -> Result<Resolved> {
     let (query, notices) = Query::parse(query);
     let notices: Vec<String> = notices.iter().map(ToString::to_string).collect();
     ensure!(notices.is_empty(), "{}", notices.join(" "));
-    Ok(query.params.settled())
+    Ok(*query.run())
 }
 
 #[cfg(test)]
@@ -477,8 +477,8 @@ mod tests {
     fn every_point_is_made_of_runs_of_its_service() {
         for point in CLAIMS.iter().chain(progress::CLAIMS) {
             for query in point.queries {
-                let params = read(query).expect("a link in order");
-                assert_eq!(params.service, point.service, "{query}");
+                let resolved = read(query).expect("a link in order");
+                assert_eq!(resolved.setup().service.kind(), point.service, "{query}");
             }
         }
     }

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use locksim_conformance::{Difference, RunResult};
 use locksim_model::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
-use locksim_params::{Keyword, Params};
+use locksim_params::{Keyword, Resolved};
 use locksim_view::text::{actor_name, stored_name};
 
 use crate::lengths::{Length, lengths};
@@ -43,14 +43,14 @@ impl Comparison {
 }
 
 /// The model's run, as far as a real run follows it: of a scheduled job, the first period.
-pub fn model(params: Params) -> Trace {
-    let mut trace = Trace::of(params.setup());
+pub fn model(resolved: Resolved) -> Trace {
+    let mut trace = Trace::of(*resolved.setup());
     let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
     if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
         trace.events.truncate(index);
         trace.end = trace.events.last().map_or(trace.end, |event| event.at);
         let end =
-            RunEnd { at: trace.end, guarantee: params.setup().guarantee(), ..RunEnd::default() };
+            RunEnd { at: trace.end, guarantee: resolved.setup().guarantee(), ..RunEnd::default() };
         trace.outcome = Outcome::of_events(&trace.events, end);
     }
     trace
@@ -207,7 +207,7 @@ mod tests {
 
     /// The model's run of a link, as if it had been observed on real servers.
     fn seen(query: &str, tokens: &[u64]) -> Observed {
-        let trace = Trace::of(Query::parse(query).0.params.settled().setup());
+        let trace = Trace::of(*Query::parse(query).0.run().setup());
         let granted = Some(crate::time::real(trace.setup.granted_lease()));
         Observed {
             tokens: trace.setup.client_ids().zip(tokens.iter().copied()).collect(),
@@ -219,7 +219,7 @@ mod tests {
 
     /// What differs between the model's run of one link and the run of another.
     fn differing(model: &str, seen: &Observed) -> Vec<String> {
-        let model = Trace::of(Query::parse(model).0.params.settled().setup());
+        let model = Trace::of(*Query::parse(model).0.run().setup());
         compare(&model, seen).differences.into_iter().map(|difference| difference.what).collect()
     }
 

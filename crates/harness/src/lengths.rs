@@ -200,7 +200,7 @@ mod tests {
 
     /// The tolerances of the model's own lengths, in milliseconds.
     fn tolerances(query: &str) -> Vec<(String, u128, u128)> {
-        let model = Trace::of(Query::parse(query).0.params.settled().setup());
+        let model = Trace::of(*Query::parse(query).0.run().setup());
         let lengths = lengths(&model, &model);
         assert!(lengths.iter().all(Length::agrees), "a run does not agree with itself");
         let millis = |length: &Length| {
@@ -234,7 +234,7 @@ mod tests {
     #[test]
     fn a_length_that_only_one_run_has_does_not_agree() {
         let [model, real] = ["scenario=crash", "scenario=normal"]
-            .map(|query| Trace::of(Query::parse(query).0.params.settled().setup()));
+            .map(|query| Trace::of(*Query::parse(query).0.run().setup()));
         let lengths = lengths(&model, &real);
         let writing = lengths.iter().find(|length| length.what == "A is writing");
         assert!(writing.is_some_and(|length| !length.agrees()));

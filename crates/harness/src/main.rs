@@ -32,7 +32,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use clap::{Parser, Subcommand};
 use locksim_analysis::Run;
 use locksim_conformance::{Results, Tally};
-use locksim_params::{Keyword, Query};
+use locksim_params::{Keyword, Resolved};
 use locksim_view::text;
 use run::Shared;
 use sandbox::Sandbox;
@@ -130,7 +130,7 @@ fn save(results: &Results) -> Result<()> {
 }
 
 async fn repeat(query: &str, times: u32) -> Result<()> {
-    let query = Query { params: claims::read(query)?, ..Query::default() };
+    let query = claims::read(query)?;
     let Tally { runs, outcome, timing } =
         Tally::of(&matrix::run_all(&Sandbox::new()?, &[query], times).await);
     println!("Of {runs} runs, {outcome} have the model's outcome, and {timing} its timing.");
@@ -154,7 +154,7 @@ async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<Results> {
         versions.insert(service.word().to_owned(), version);
     }
     let points = claims::try_all(&sandbox, &versions, "").await?;
-    let queries: Vec<Query> = cells.iter().map(|cell| cell.query()).collect();
+    let queries: Vec<Resolved> = cells.iter().map(|cell| cell.run()).collect();
     let cells = matrix::run_all(&sandbox, &queries, repeat).await;
     let date = jiff::Zoned::now().date().to_string();
     Ok(Results { date, explanation: String::new(), earlier: Vec::new(), versions, cells, points })
@@ -175,15 +175,15 @@ fn complain(results: &Results) -> Result<()> {
 
 /// Runs one link, and compares it with the model.
 async fn one(query: &str) -> Result<()> {
-    let params = claims::read(query)?;
+    let resolved = claims::read(query)?;
     let sandbox = Sandbox::new()?;
     let servers = async || {
-        let servers = Servers::start(&sandbox, Needs::of(&params)).await?;
+        let servers = Servers::start(&sandbox, Needs::of(&resolved)).await?;
         Ok(Shared::new(servers.into()))
     };
-    let observed = run::run(&sandbox, params, "lock", servers).await?;
-    println!("{}", text::log_text(&Run::from_trace(params, observed.trace.clone())).trim_end());
-    let complaints = compare::compare(&compare::model(params), &observed).complaints();
+    let observed = run::run(&sandbox, resolved, "lock", servers).await?;
+    println!("{}", text::log_text(&Run::from_trace(&resolved, observed.trace.clone())).trim_end());
+    let complaints = compare::compare(&compare::model(resolved), &observed).complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));
     }
@@ -206,9 +206,9 @@ mod tests {
         let cells = cells::all();
         assert_eq!(results.cells.len(), cells.len());
         for (kept, cell) in results.cells.iter().zip(cells) {
-            let model = compare::model(cell.query().params.settled());
+            let model = compare::model(cell.run());
             let outcome = &model.outcome;
-            assert_eq!(kept.query, cell.query().print());
+            assert_eq!(kept.query, cell.run().print());
             assert_eq!(
                 (kept.stored.as_str(), kept.headline.as_str()),
                 (text::stored_name(outcome.stored).as_str(), outcome.class().word()),

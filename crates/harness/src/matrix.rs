@@ -7,7 +7,7 @@ use anyhow::Result;
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use locksim_conformance::{CellResult, Difference, LengthResult, RunResult};
 use locksim_model::Trace;
-use locksim_params::{Keyword, Query};
+use locksim_params::{Keyword, Resolved};
 use locksim_view::text::stored_name;
 use tokio::sync::OnceCell;
 
@@ -20,7 +20,7 @@ use crate::servers::{Needs, Servers};
 const AT_ONCE: usize = 6;
 
 /// Runs each of the cells `repeat` times, and prints the result of each run as it ends.
-pub async fn run_all(sandbox: &Sandbox, cells: &[Query], repeat: u32) -> Vec<CellResult> {
+pub async fn run_all(sandbox: &Sandbox, cells: &[Resolved], repeat: u32) -> Vec<CellResult> {
     let mut results: Vec<CellResult> = cells.iter().map(|cell| begin(*cell)).collect();
     let mut waiting: VecDeque<(usize, u32)> =
         (0..repeat).flat_map(|round| (0..cells.len()).map(move |place| (place, round))).collect();
@@ -32,7 +32,7 @@ pub async fn run_all(sandbox: &Sandbox, cells: &[Query], repeat: u32) -> Vec<Cel
             && let Some((place, round)) = waiting.pop_front()
         {
             let cell = cells[place];
-            let needs = Needs::of(&cell.params.settled());
+            let needs = Needs::of(&cell);
             let known = shared.iter().find(|(known, _)| *known == needs && needs.can_be_shared());
             let servers = known.map(|(_, servers)| servers.clone()).unwrap_or_default();
             if known.is_none() && needs.can_be_shared() {
@@ -61,34 +61,33 @@ pub async fn run_all(sandbox: &Sandbox, cells: &[Query], repeat: u32) -> Vec<Cel
 /// Runs a cell once. The first run that needs the servers starts them.
 async fn one(
     sandbox: &Sandbox,
-    cell: Query,
+    cell: Resolved,
     servers: &OnceCell<Shared>,
     name: &str,
 ) -> Result<Comparison> {
-    let params = cell.params.settled();
     let start = async || {
-        let servers = Servers::start(sandbox, Needs::of(&params)).await?;
+        let servers = Servers::start(sandbox, Needs::of(&cell)).await?;
         anyhow::Ok(Shared::new(servers.into()))
     };
-    let shared = Needs::of(&params).can_be_shared();
+    let shared = Needs::of(&cell).can_be_shared();
     let servers = async || match shared {
         true => servers.get_or_try_init(start).await.cloned(),
         false => start().await,
     };
-    let observed = run::run(sandbox, params, name, servers).await?;
-    Ok(compare(&crate::compare::model(params), &observed))
+    let observed = run::run(sandbox, cell, name, servers).await?;
+    Ok(compare(&crate::compare::model(cell), &observed))
 }
 
 /// The result of a cell without any run.
-fn begin(query: Query) -> CellResult {
-    let model = Trace::of(query.params.settled().setup()).outcome;
+fn begin(run: Resolved) -> CellResult {
+    let model = Trace::of(*run.setup()).outcome;
     CellResult {
-        service: query.params.service.word().into(),
-        scenario: query.params.scenario.word().into(),
-        storage: query.params.storage.word().into(),
-        lease: query.params.lease.to_string(),
-        pause: query.params.pause.to_string(),
-        query: query.print(),
+        service: run.params().service.word().into(),
+        scenario: run.params().scenario.word().into(),
+        storage: run.params().storage.word().into(),
+        lease: run.params().lease.to_string(),
+        pause: run.params().pause.to_string(),
+        query: run.print(),
         stored: stored_name(model.stored),
         headline: model.class().word().into(),
         runs: Vec::new(),

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use locksim_model::{ReleaseMode, ServiceKind};
+use locksim_model::ServiceKind;
 use serde::{Deserialize, Serialize};
 
 use crate::time::Stamp;
@@ -43,16 +43,6 @@ pub struct ClientConfig {
     pub retry: Duration,
     /// Whether it deletes the lock's key without looking whose it is.
     pub naive_release: bool,
-}
-
-impl ClientConfig {
-    /// Whether such a release deletes a key without looking whose it is.
-    pub fn is_naive(release: ReleaseMode) -> bool {
-        match release {
-            ReleaseMode::Safe => false,
-            ReleaseMode::Naive => true,
-        }
-    }
 }
 
 /// The kinds of clients.

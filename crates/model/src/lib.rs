@@ -1,8 +1,4 @@
-//! The model: clients, a lock service, a storage, and what happens between them.
-//!
-//! It does not depend on the web, on the pictures or on the texts, and uses no system clock and no
-//! system randomness. A run is a function of its [`Setup`]: `Trace::of(setup)` always gives the
-//! same events. The facts about a run are a function of its events in turn.
+#![doc = include_str!("../README.md")]
 
 mod budget;
 mod client;

@@ -77,6 +77,7 @@ pub enum Notice {
 }
 
 impl Notice {
+    /// Returns the notice for a key that does not exist. A long key is shortened.
     pub fn unknown(key: &str) -> Notice {
         Notice::Unknown { key: shorten(key) }
     }
@@ -85,6 +86,7 @@ impl Notice {
         Notice::BadFault { place, entry: shorten(entry) }
     }
 
+    /// Returns the notice for an invalid value. `used` is the replacement, or empty if there is none.
     pub fn bad(key: &'static str, value: &str, allowed: String, used: String) -> Notice {
         Notice::Bad { key, value: shorten(value), allowed, used }
     }

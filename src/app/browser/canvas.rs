@@ -1,11 +1,11 @@
 //! Paints shapes on a canvas, and tracks the color theme.
 
 use leptos::prelude::*;
+use locksim_view::diagram::{self, Shape, Theme};
 use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
 
 use super::{dark_scheme, is_dark, listen};
-use locksim_view::diagram::{self, Shape, Theme};
 
 /// Returns a signal of the page's effective theme.
 pub fn use_theme() -> Signal<Theme> {

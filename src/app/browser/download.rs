@@ -1,6 +1,7 @@
 //! Creates files in the browser and downloads them.
 
 use leptos::prelude::*;
+use locksim_view::diagram::{Picture, Theme};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::{Array, Promise, Uint8Array};
@@ -9,7 +10,6 @@ use web_sys::{
 };
 
 use super::canvas;
-use locksim_view::diagram::{Picture, Theme};
 
 /// The fallback error message.
 pub const FAILED: &str = "The browser could not make this file.";

@@ -5,14 +5,12 @@ pub mod canvas;
 pub mod clipboard;
 pub mod download;
 
-use locksim_params::Keyword;
 use gloo_events::{EventListener, EventListenerOptions};
 use leptos::prelude::*;
+use locksim_params::{Keyword, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
-
-use locksim_params::ThemeChoice;
 
 /// Returns the query string of the current URL.
 pub fn query_string() -> String {

@@ -1,10 +1,13 @@
 //! The answer of the check.
 
-use locksim_params::Keyword;
 use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::symptoms::{Cause, Likelihood, symptom_words};
+use locksim_check::text::{Answer, Cell, Code, Remark, Row, Step};
+use locksim_params::Keyword;
 
 use super::figures::{Figures, Plots};
 use super::requests::AnswerTo;
@@ -12,9 +15,6 @@ use super::{Check, show_answer};
 use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::tasks::worker::Response;
-use locksim_check::query::CheckQuery;
-use locksim_check::text::symptoms::{Cause, Likelihood, symptom_words};
-use locksim_check::text::{Answer, Cell, Code, Remark, Row, Step};
 
 /// The causes of the reader's symptom. Once there is an answer, it tells them apart.
 #[component]

@@ -3,11 +3,10 @@
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_check::text::form::{Choice, Form, Input, Missing};
 
 use super::Check;
 use crate::app::browser;
-
-use locksim_check::text::form::{Choice, Form, Input, Missing};
 
 /// For how long a text that is not possible may be only half typed, in milliseconds.
 const PATIENCE: u32 = 900;

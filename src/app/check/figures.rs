@@ -1,21 +1,21 @@
 //! The canvases of an answer.
 
-use locksim_view::Resource;
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
+use locksim_analysis::Run;
+use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
+use locksim_check::query::{CheckQuery, Length};
+use locksim_check::text::Remark;
+use locksim_check::text::form::plot_words;
+use locksim_params::Query;
+use locksim_view::Resource;
+use locksim_view::diagram::Shape;
 
 use super::AT_WORK;
 use super::requests::PlotOf;
-use locksim_analysis::Run;
 use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::tasks::worker::WorkerResource;
-use locksim_params::Query;
-use locksim_check::query::{CheckQuery, Length};
-use locksim_view::diagram::Shape;
-use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
-use locksim_check::text::Remark;
-use locksim_check::text::form::plot_words;
 
 /// What a canvas shows.
 struct Drawn {

@@ -1,10 +1,10 @@
 //! The field on top, which takes an error message or the name of a library.
 
 use leptos::prelude::*;
+use locksim_check::text::lookup::{Match, look_up};
 
 use super::Check;
 use crate::app::browser;
-use locksim_check::text::lookup::{Match, look_up};
 
 /// The field, and what it has found.
 #[component]

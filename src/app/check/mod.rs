@@ -8,16 +8,16 @@ pub mod requests;
 
 use std::collections::BTreeMap;
 
-use leptos::prelude::*;
-
-use crate::app::browser;
-use crate::app::tasks::worker::WorkerResource;
-use locksim_check::query::CheckQuery;
-use locksim_check::text::form::{Form, Missing};
 use answer::{Causes, Explained};
 use fields::Fields;
 use finder::Finder;
+use leptos::prelude::*;
+use locksim_check::query::CheckQuery;
+use locksim_check::text::form::{Form, Missing};
 use requests::AnswerTo;
+
+use crate::app::browser;
+use crate::app::tasks::worker::WorkerResource;
 
 /// What stands in the place of an answer until it has come.
 const AT_WORK: &str = "Checking …";

@@ -1,9 +1,10 @@
 //! What the page of the check asks a worker.
 
 use locksim_check::adviser::{Tradeoff, advise, tradeoffs};
-use crate::app::tasks::worker::Request;
 use locksim_check::query::CheckQuery;
 use locksim_check::text::Answer;
+
+use crate::app::tasks::worker::Request;
 
 /// A reader who types a number is not asked about each of its digits.
 const TYPING: u32 = 200;

@@ -3,9 +3,14 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Answer;
+use locksim_model::Time;
+use locksim_params::View;
+use locksim_view::diagram::{Place, Question};
+use locksim_view::text::quiz::{answer_name, feedback};
+use locksim_view::text::{Verdict, intro};
 
 use super::next_button::NextButton;
-use locksim_analysis::quiz::Answer;
 use crate::app::browser;
 use crate::app::context::{
     use_lesson, use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
@@ -13,11 +18,6 @@ use crate::app::context::{
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
-use locksim_params::View;
-use locksim_view::diagram::{Place, Question};
-use locksim_model::Time;
-use locksim_view::text::quiz::{answer_name, feedback};
-use locksim_view::text::{Verdict, intro};
 
 /// The URL of the main page, relative to an embedded figure.
 const SIMULATOR_URL: &str = "../?";

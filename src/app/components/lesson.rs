@@ -1,9 +1,9 @@
 //! The lesson's chapter heading, takeaway and summary.
 
 use leptos::prelude::*;
+use locksim_view::course::{NUMBERED, Position, TAKEAWAYS};
 
 use crate::app::context::{use_lesson, use_player};
-use locksim_view::course::{NUMBERED, Position, TAKEAWAYS};
 
 fn step_url(step: Position) -> String {
     ["?", step.stop().link].concat()

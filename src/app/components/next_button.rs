@@ -1,9 +1,9 @@
 //! The button that skips to the end of playback, or takes the next step afterward.
 
 use leptos::prelude::*;
+use locksim_check::next_step::Button;
 
 use crate::app::context::{use_lesson, use_next_step, use_player, use_quiz, use_run, use_url};
-use locksim_check::next_step::Button;
 
 /// A single button for both purposes, so that it keeps the focus when playback ends.
 #[component]

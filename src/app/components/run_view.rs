@@ -1,6 +1,8 @@
 //! The main view of a run, which the simulator and embedded figures share.
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
+use locksim_view::text::library::why_refused;
 
 use super::caption::Caption;
 use super::lesson::{ChapterHeading, Takeaway};
@@ -10,8 +12,6 @@ use super::timeline::Stage;
 use super::timeline::keyframes::Keyframes;
 use crate::app::context;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
-use locksim_view::diagram::Place;
-use locksim_view::text::library::why_refused;
 
 /// Provides the state for a query string, and connects it to the browser history and the keyboard.
 pub fn init_page(query_string: &str, place: Place) {
@@ -69,9 +69,7 @@ pub fn Notices() -> impl IntoView {
 #[component]
 fn LibraryRejection() -> impl IntoView {
     let url = use_url();
-    let rule = Memo::new(move |_| {
-        why_refused(&url.run()).filter(|_| !url.is_client_view())
-    });
+    let rule = Memo::new(move |_| why_refused(&url.run()).filter(|_| !url.is_client_view()));
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
     }

@@ -1,21 +1,22 @@
 //! The editable sentence above the timeline, in which each bold word is a control.
 
-use locksim_params::Keyword;
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-
-use crate::app::browser;
-use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
-use crate::app::controllers::navigator::Navigator;
-use crate::app::state::url::{Change, UrlState};
-use locksim_params::presets::Pick;
-use locksim_params::{Key, Notice, Params, Query, Resolved, Scenario, Value, policies, schema};
 use locksim_model::{Policy, ServiceKind, WorkloadKind};
+use locksim_params::presets::Pick;
+use locksim_params::{
+    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, policies, schema,
+};
 use locksim_view::text::{
     after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
     premise, receiver_name, scenario_choice, service_name, then, why_unavailable, workload_clause,
     workload_name,
 };
+
+use crate::app::browser;
+use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::url::{Change, UrlState};
 
 /// The sentence that describes the run. An embedded figure gets the short form, unless its author
 /// lets users change the service, scenario or storage.
@@ -87,8 +88,7 @@ fn FullSentence() -> impl IntoView {
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
     // A line can break after a `<select>`, so the period has to share its span.
     let is_on_lease = Memo::new(move |_| is_on_lease(&url.run()));
-    let ends_with_scenario =
-        move || !has_duration() && after_scenario(&url.run()).is_empty();
+    let ends_with_scenario = move || !has_duration() && after_scenario(&url.run()).is_empty();
     let before_lease = move || match is_on_lease.get() {
         true => " on a ",
         false if ends_with_scenario() => " The ",
@@ -186,7 +186,11 @@ type Choices = Vec<(&'static str, String, bool)>;
 
 /// An inline `<select>` for a key, or plain text if the key is not editable.
 #[component]
-fn Choice(key: &'static Key, label: &'static str, words: fn(&Resolved) -> Choices) -> impl IntoView {
+fn Choice(
+    key: &'static Key,
+    label: &'static str,
+    words: fn(&Resolved) -> Choices,
+) -> impl IntoView {
     let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
     let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
     let choose = move |word: String| {

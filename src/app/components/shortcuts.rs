@@ -2,11 +2,11 @@
 //! and Ctrl+Z undoes the last edit.
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
 use crate::app::context::{use_lesson, use_playback, use_player, use_presenter, use_quiz, use_url};
-use locksim_view::diagram::Place;
 
 /// The elements that handle keys themselves.
 const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";

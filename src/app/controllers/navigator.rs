@@ -1,9 +1,13 @@
 //! Changes of the query, and their effects on playback, dragging, the quiz and the panels.
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Answer;
+use locksim_model::Time;
+use locksim_params::presets::Pick;
+use locksim_params::{Params, Query, Quiz, Subject, View};
+use locksim_view::diagram::{Place, Story};
 
 use super::playback::Playback;
-use locksim_analysis::quiz::Answer;
 use crate::app::browser;
 use crate::app::state::drag::DragState;
 use crate::app::state::lesson::LessonState;
@@ -12,10 +16,6 @@ use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
-use locksim_params::presets::Pick;
-use locksim_params::{Params, Query, Quiz, Subject, View};
-use locksim_view::diagram::{Place, Story};
-use locksim_model::Time;
 
 /// The controller that switches to another run.
 #[derive(Clone, Copy)]

@@ -1,6 +1,10 @@
 //! The action of the next button: skip to the end, continue the lesson, or apply the follow-up.
 
 use leptos::prelude::*;
+use locksim_check::next_step::Action;
+use locksim_params::Query;
+use locksim_view::course::Position;
+use locksim_view::diagram::Place;
 
 use super::navigator::Navigator;
 use super::playback::Playback;
@@ -11,10 +15,6 @@ use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
-use locksim_view::course::Position;
-use locksim_params::Query;
-use locksim_view::diagram::Place;
-use locksim_check::next_step::Action;
 
 /// The player's generation and the open panel. If either changes, the user has moved on.
 type Activity = (u32, Option<Panel>);

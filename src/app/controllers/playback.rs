@@ -1,14 +1,14 @@
 //! Playback commands. Each waits for a pending scene, and none passes an unanswered question.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::Story;
 
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
-use locksim_view::diagram::Story;
-use locksim_model::Time;
 
 /// The controller that plays the current run.
 #[derive(Clone, Copy)]

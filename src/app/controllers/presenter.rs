@@ -1,6 +1,8 @@
 //! Presentation mode, which turns the keyframes of a run into slides. The style sheet lays them out.
 
 use leptos::prelude::*;
+use locksim_params::ResolvedQuery;
+use locksim_view::course::Position;
 
 use super::navigator::Navigator;
 use super::next_step::NextStep;
@@ -13,8 +15,6 @@ use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::UrlState;
-use locksim_view::course::Position;
-use locksim_params::ResolvedQuery;
 
 /// The controller for presentation mode.
 #[derive(Clone, Copy)]

@@ -1,20 +1,20 @@
 //! Changes the lease or pause duration through its handle on the timeline.
 
 use leptos::prelude::*;
+use locksim_analysis::run::Interval;
+use locksim_model::{Duration, Time};
+use locksim_params::presets::Pick;
+use locksim_params::{Params, Value, ranges, schema};
+use locksim_view::diagram::{Grip, HandleKind, Held, handles, nearest};
+use locksim_view::text::shortest_loss;
 
 use super::navigator::Navigator;
-use locksim_analysis::run::Interval;
 use crate::app::browser;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
-use locksim_params::presets::Pick;
-use locksim_params::{Params, Value, ranges, schema};
-use locksim_view::diagram::{Grip, HandleKind, Held, handles, nearest};
-use locksim_model::{Duration, Time};
-use locksim_view::text::shortest_loss;
 
 const LEASE_STEP: Duration = Duration::from_millis(500);
 const PAUSE_STEP: Duration = Duration::from_millis(250);

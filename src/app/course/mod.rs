@@ -4,7 +4,12 @@ mod result;
 mod solutions;
 
 use leptos::prelude::*;
+use locksim_params::{Key, Query, View};
+use locksim_view::course::{EXERCISES, Exercise, Goal};
+use locksim_view::diagram::Place;
+use result::{Grader, ResultStrip};
 use serde_json::json;
+use solutions::{HandIn, Solutions, numbers};
 
 use crate::app::browser;
 use crate::app::components::panels::faults::Faults;
@@ -14,11 +19,6 @@ use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_url}
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
-use locksim_view::course::{EXERCISES, Exercise, Goal};
-use locksim_params::{Key, Query, View};
-use locksim_view::diagram::Place;
-use result::{Grader, ResultStrip};
-use solutions::{HandIn, Solutions, numbers};
 
 /// The exercise that the address names, or else the first one that is not solved.
 #[component]

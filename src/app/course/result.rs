@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
+use locksim_params::ResolvedQuery;
+use locksim_view::course::{Exercise, Grade, Grading};
 
 use crate::app::components::caption::PlayButton;
 use crate::app::context::use_timeline;
@@ -10,8 +12,6 @@ use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
 use crate::app::tasks::requests::PENDING_TEXT;
 use crate::app::tasks::slices::run_in_slices;
-use locksim_view::course::{Exercise, Grade, Grading};
-use locksim_params::ResolvedQuery;
 
 type Answer = (&'static Exercise, ResolvedQuery);
 

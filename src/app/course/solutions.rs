@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use leptos::prelude::*;
+use locksim_params::Query;
+use locksim_view::course::EXERCISES;
 
 use crate::app::browser;
-use locksim_view::course::EXERCISES;
-use locksim_params::Query;
 
 /// The query of a solution for each solved exercise, by its number.
 #[derive(Clone, Copy)]

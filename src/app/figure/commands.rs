@@ -1,6 +1,9 @@
 //! Carries out what the page around a figure asks for. `assets/v1/figure.js` passes it on.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_params::{Query, View};
+use locksim_view::diagram::embed::steered;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
 
@@ -11,9 +14,6 @@ use crate::app::controllers::playback::Playback;
 use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::UrlState;
-use locksim_params::{Query, View};
-use locksim_view::diagram::embed::steered;
-use locksim_model::Time;
 
 /// The state and controllers that commands act on.
 #[derive(Clone, Copy)]

@@ -2,21 +2,20 @@
 
 pub mod commands;
 
-use locksim_params::Keyword;
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Puzzle;
+use locksim_params::{Keyword, Query, ResolvedQuery};
+use locksim_view::diagram::Place;
 use serde_json::json;
 
-use locksim_analysis::quiz::Puzzle;
 use crate::app::browser;
 use crate::app::components::panels::toolbar::{Toolbar, has_toolbar};
 use crate::app::components::run_view::{RunView, init_page};
 use crate::app::context::{use_quiz, use_run, use_url};
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
-use locksim_params::{Query, ResolvedQuery};
-use locksim_view::diagram::Place;
 
 /// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
 /// and the button stays as it is.
@@ -38,8 +37,7 @@ impl Prepared {
     /// Reads it from the static figure in the page, if there is one.
     pub fn of_page() -> Option<Prepared> {
         let figure = browser::find("[data-follow-up]")?;
-        let request =
-            FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
+        let request = FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
         let reply = serde_json::from_str(&figure.get_attribute("data-follow-up")?).ok()?;
         Some(Prepared(Response { request, reply }.into()))
     }

@@ -1,13 +1,13 @@
 //! A small figure that plays a run beside a text.
 
 use leptos::prelude::*;
+use locksim_params::ResolvedQuery;
+use locksim_view::diagram::{Place, Story};
 
 use crate::app::components::caption::{PlayButton, caption_text, shows_violation};
 use crate::app::components::timeline::Stage;
 use crate::app::context;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
-use locksim_params::ResolvedQuery;
-use locksim_view::diagram::{Place, Story};
 
 /// A run, told in a sentence and shown in a small picture.
 #[component]

@@ -5,6 +5,7 @@ mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
+use locksim_view::diagram::Place;
 
 use crate::app::browser;
 use crate::app::components::caption::PrintedUrl;
@@ -12,7 +13,6 @@ use crate::app::components::lesson::Summary;
 use crate::app::components::panels::toolbar::Toolbar;
 use crate::app::components::run_view::{RunView, init_page};
 use crate::app::context::{use_lesson, use_player, use_presenter, use_quiz};
-use locksim_view::diagram::Place;
 
 /// The simulator, with the run of a query: the text after the question mark of a link.
 #[component]

@@ -1,8 +1,8 @@
 //! The sections below the simulator are static HTML: the article and the table.
 //! The program replaces a section when a reader first uses it.
 
-use locksim_params::Keyword;
 use leptos::prelude::*;
+use locksim_params::{Inquiry, Keyword, Params, Query, ResolvedQuery, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
@@ -12,7 +12,6 @@ use crate::app::context::{ContextBridge, use_navigator, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
-use locksim_params::{Inquiry, Params, Query, ResolvedQuery, ThemeChoice};
 
 /// The small figures beside the article that show runs of their own by now.
 type Figures = StoredValue<Vec<(Element, RwSignal<ResolvedQuery>)>, LocalStorage>;

@@ -1,21 +1,19 @@
 //! Every lock in every scenario: what becomes of the data without a check, and with one.
 
-use locksim_params::Keyword;
-use locksim_model::Setup;
 use std::time::Duration;
 
 use leptos::prelude::*;
-
-use super::live::Live;
 use locksim_analysis::table::{self, Classes, best_check, column, has_usual_lengths, rows};
-use crate::app::browser;
-use crate::app::context::use_url;
-use crate::app::tasks::slices::run_in_slices;
-use locksim_params::{Params, Resolved, Scenario};
-use locksim_model::{OutcomeClass, Policy, ServiceKind};
+use locksim_model::{OutcomeClass, Policy, ServiceKind, Setup};
+use locksim_params::{Keyword, Params, Resolved, Scenario};
 use locksim_view::text::{
     capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
 };
+
+use super::live::Live;
+use crate::app::browser;
+use crate::app::context::use_url;
+use crate::app::tasks::slices::run_in_slices;
 
 /// What the storage can check in the second column of each service.
 const CHECKS: [(Option<Policy>, &str); 4] = [
@@ -94,7 +92,8 @@ impl Cell {
     }
 
     fn run(self, params: &Params, check: Option<Policy>) -> Resolved {
- table::cell(&column(params, self.service),
+        table::cell(
+            &column(params, self.service),
             self.service,
             self.scenario,
             self.storage(params, check),

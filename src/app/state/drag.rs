@@ -1,7 +1,6 @@
 //! The drag in progress on the timeline.
 
 use leptos::prelude::*;
-
 use locksim_view::diagram::{Held, TimeAxis};
 
 /// The owner of the drag state. The time axis is pinned during a drag, so that the target does not

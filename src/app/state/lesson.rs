@@ -1,10 +1,10 @@
 //! The position in the lesson, and presentation mode. Both are derived from the query.
 
 use leptos::prelude::*;
-
-use super::url::UrlState;
 use locksim_view::course::Position;
 use locksim_view::diagram::Place;
+
+use super::url::UrlState;
 
 /// The owner of the lesson state. Only the main page has a lesson.
 #[derive(Clone, Copy)]

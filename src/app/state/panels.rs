@@ -1,7 +1,6 @@
 //! Which panel is open below the timeline.
 
 use leptos::prelude::*;
-
 use locksim_params::{Inquiry, Query};
 
 /// A panel below the timeline. The variant's name is the `data-id` of its button.

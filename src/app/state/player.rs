@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
-
-use crate::app::browser;
 use locksim_view::diagram::Scene;
 use locksim_view::text::Verdict;
+
+use crate::app::browser;
 
 /// How long each keyframe is displayed if the user prefers reduced motion.
 const KEYFRAME_DURATION: Duration = Duration::from_millis(2_200);

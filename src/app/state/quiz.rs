@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::quiz::Answer;
+use locksim_view::diagram::Question;
 
 use super::run::RunState;
 use super::url::UrlState;
-use locksim_analysis::quiz::Answer;
-use locksim_view::diagram::Question;
 
 /// The owner of the current question and the user's answer.
 #[derive(Clone, Copy, Default)]

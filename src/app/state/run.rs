@@ -5,6 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use locksim_params::{Resolved, ResolvedQuery};
+use locksim_view::diagram::{Draft, Place, Runs, Scene};
+use locksim_view::text::sentence;
 
 use super::drag::DragState;
 use super::lesson::LessonState;
@@ -12,9 +15,6 @@ use super::url::UrlState;
 use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
 use crate::app::tasks::worker::WorkerResource;
-use locksim_params::{Resolved, ResolvedQuery};
-use locksim_view::diagram::{Draft, Place, Runs, Scene};
-use locksim_view::text::sentence;
 
 /// The owner of the scene for the current query, and of its follow-up.
 #[derive(Clone, Copy)]
@@ -120,8 +120,7 @@ fn follow_up_request(url: UrlState, is_lesson: bool, is_dragging: bool) -> Optio
         && query.view.exercise == 0
         && !is_lesson
         && !url.is_read_only();
-    ((has_button || is_dragging) && !query.view.is_veiled())
-        .then(|| FollowUpRequest(*query.run()))
+    ((has_button || is_dragging) && !query.view.is_veiled()).then(|| FollowUpRequest(*query.run()))
 }
 
 /// Creates a memo that compares scenes by pointer rather than by content.

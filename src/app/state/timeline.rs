@@ -3,6 +3,9 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_analysis::Run;
+use locksim_model::Time;
+use locksim_view::diagram::{Picture, Place, Playhead, Shown, TimeAxis};
 
 use super::drag::DragState;
 use super::lesson::LessonState;
@@ -10,9 +13,6 @@ use super::panels::{Panel, PanelState};
 use super::player::PlayerState;
 use super::quiz::QuizState;
 use super::run::RunState;
-use locksim_analysis::Run;
-use locksim_view::diagram::{Picture, Place, Playhead, Shown, TimeAxis};
-use locksim_model::Time;
 
 /// The width of the timeline until it is measured, in pixels.
 const DEFAULT_WIDTH: f64 = 1_080.0;

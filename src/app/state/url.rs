@@ -1,14 +1,14 @@
 //! The query, its notices, and the browser history.
 
 use leptos::prelude::*;
-
-use crate::app::browser;
 use locksim_check::query::CheckQuery;
+use locksim_model::Duration;
 use locksim_params::presets::{Pick, Picker};
 use locksim_params::{Chain, Controls, Notice, Params, Query, Resolved, ResolvedQuery, View};
 use locksim_view::diagram::Place;
-use locksim_model::Duration;
 use locksim_view::text::why_unavailable;
+
+use crate::app::browser;
 
 /// How an edit is recorded in the browser history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -1,11 +1,12 @@
 //! The worker requests of pages that show a run.
 
-use super::worker::Request;
 use locksim_analysis::Run;
+use locksim_check::next_step::FollowUp;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::Runs;
-use locksim_check::next_step::FollowUp;
 use locksim_view::text::Verdict;
+
+use super::worker::Request;
 
 /// The placeholder for a verdict that is still being computed.
 pub const PENDING_TEXT: &str = "Working out this run …";

@@ -66,7 +66,10 @@ fn score(cases: &[ComparedCase]) -> (usize, usize) {
 
 impl ComparedCase<'_> {
     fn client(&self) -> &'static str {
-        self.run.params().library().map_or(service_name(self.run.setup().service.kind()), |it| it.name)
+        self.run
+            .params()
+            .library()
+            .map_or(service_name(self.run.setup().service.kind()), |it| it.name)
     }
 
     fn messages(&self) -> BTreeSet<&str> {

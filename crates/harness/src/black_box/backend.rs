@@ -6,7 +6,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use locksim_conformance::clients::Variant;
 use locksim_model::{FaultKind, ServiceKind};
-use locksim_params::{Params, Pool};
+use locksim_params::Resolved;
 use tokio::sync::OnceCell;
 
 use crate::proxy::Proxy;
@@ -36,11 +36,11 @@ impl Backend {
     pub async fn start(
         [whole, own]: [&Sandbox; 2],
         shared: &SharedServers,
-        params: &Params,
+        resolved: &Resolved,
         variant: Option<Variant>,
     ) -> Result<Backend> {
-        let fails_over = params.setup().faults.iter().any(|it| it.kind == FaultKind::Failover);
-        Ok(match params.service {
+        let fails_over = resolved.setup().faults.iter().any(|it| it.kind == FaultKind::Failover);
+        Ok(match resolved.setup().service.kind() {
             ServiceKind::Kubernetes => {
                 Backend::Kubernetes(shared.0.get_or_try_init(|| kubernetes::start(whole)).await?.1)
             }
@@ -53,7 +53,7 @@ impl Backend {
                 if fails_over {
                     postgres.add_standby(own).await?;
                 }
-                if params.pool == Pool::Transaction {
+                if resolved.setup().profile().is_pooled() {
                     postgres.add_pool(own).await?;
                 }
                 Backend::Postgres(postgres.into())
@@ -64,7 +64,7 @@ impl Backend {
             | ServiceKind::Redlock
             | ServiceKind::Chubby => {
                 let has_replica = fails_over || variant == Some(Variant::HangingReplica);
-                let needs = Needs::without_cluster(params, has_replica.then_some(LAG));
+                let needs = Needs::without_cluster(resolved, has_replica.then_some(LAG));
                 Backend::Other(Servers::start(own, needs).await?.into())
             }
         })

@@ -112,15 +112,18 @@ fn record() -> Result<Vec<Case>> {
                 None => case,
             });
         }
-        record.extend(known.extract_if(.., |it| it.params().library() == Some(library)));
+        record.extend(known.extract_if(.., |it| it.resolved().params().library() == Some(library)));
     }
     record.append(&mut known);
     Ok(record)
 }
 
 fn client_of(case: &Case) -> &'static str {
-    let params = case.params();
-    params.library.map_or(params.service.word(), |library| library.word())
+    let resolved = case.resolved();
+    resolved
+        .params()
+        .library
+        .map_or(resolved.setup().service.kind().word(), |library| library.word())
 }
 
 impl Selection {
@@ -161,7 +164,7 @@ fn judge(
     let mut unexplained = 0;
     for (place, run) in runs {
         let case = &mut record[place];
-        let model = Prediction::of(&case.params(), case.seconds);
+        let model = Prediction::of(case.resolved().setup(), case.seconds);
         let agrees = model.agrees_with(&run);
         println!("{} {}", if agrees { "agrees " } else { "DIFFERS" }, case.query);
         if !agrees {

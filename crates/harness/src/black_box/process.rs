@@ -9,7 +9,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use locksim_conformance::clients::{Action, Case, Milestone, Variant};
 use locksim_model::{self, ClientId, Extent, FaultKind, Protocol, Target};
-use locksim_params::Params;
+use locksim_params::Resolved;
 use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
 use tokio::process::{Child, ChildStdin, ChildStdout};
@@ -50,13 +50,15 @@ impl Script {
         lock: &str,
         log: Log,
     ) -> Result<Script> {
-        let (params, folder) = (case.params(), sandbox.folder("client")?);
+        let (resolved, folder) = (case.resolved(), sandbox.folder("client")?);
         let mut proxies = Vec::new();
         for server in backend.addresses() {
-            proxies.push(Proxy::open(sandbox.address(), server, real(params.latency)).await?);
+            proxies.push(
+                Proxy::open(sandbox.address(), server, real(resolved.setup().latency)).await?,
+            );
         }
         let mut child = build
-            .command(sandbox, &folder, params.library().is_some())?
+            .command(sandbox, &folder, resolved.params().library().is_some())?
             .envs(environment(case, name, backend, &proxies))
             .env("LOCK_NAME", lock)
             .stdin(Stdio::piped())
@@ -75,7 +77,7 @@ impl Script {
         script.programs = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
             .with_context(|| format!("{name} is not ready: {}", script.last_line()))?
             .into();
-        let on_miss = Miss::of(&params, case.variant);
+        let on_miss = Miss::of(&resolved, case.variant);
         tokio::spawn(Conversation { name, input, lines, asked, on_miss, log }.hold());
         Ok(script)
     }
@@ -137,13 +139,13 @@ fn environment(
     backend: &Backend,
     proxies: &[Proxy],
 ) -> Vec<(&'static str, String)> {
-    let params = case.params();
+    let resolved = case.resolved();
     let seconds = |length: locksim_model::Duration| real(length).as_secs_f64().to_string();
     let list =
         |all: Vec<SocketAddr>| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
     let servers = list(proxies.iter().map(Proxy::address).collect());
     let variant = case.variant.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
-    let skew = params.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
+    let skew = resolved.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
         (FaultKind::Jump, Extent::By(by)) if fault.target == Target::Client(name) => {
             Some(seconds(by))
         }
@@ -154,8 +156,8 @@ fn environment(
         ("LOCK_USAGE", case.usage.clone()),
         ("LOCK_CLIENT", Some(name.to_string())),
         ("LOCK_SERVERS", Some(servers)),
-        ("LOCK_WORK", Some(seconds(params.work))),
-        ("LOCK_LEADS", Some(params.workload.is_leader().to_string())),
+        ("LOCK_WORK", Some(seconds(resolved.setup().longest_work()))),
+        ("LOCK_LEADS", Some(resolved.setup().workload.kind().is_leader().to_string())),
         ("LOCK_SKEW", skew),
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
         // Only our own scripts need these.
@@ -176,13 +178,15 @@ enum Miss {
 }
 
 impl Miss {
-    fn of(params: &Params, variant: Option<Variant>) -> Miss {
-        if params.workload.is_scheduled() {
+    fn of(resolved: &Resolved, variant: Option<Variant>) -> Miss {
+        if resolved.setup().workload.kind().is_scheduled() {
             Miss::Report(Action::Skips)
-        } else if params.tries.is_some() || variant == Some(Variant::HangingReplica) {
+        } else if resolved.setup().profile().max_attempts().is_some()
+            || variant == Some(Variant::HangingReplica)
+        {
             Miss::Report(Action::GivesUp)
-        } else if params.workload.is_leader()
-            || matches!(params.profile().protocol, Protocol::Keys(_))
+        } else if resolved.setup().workload.kind().is_leader()
+            || matches!(resolved.setup().profile().protocol, Protocol::Keys(_))
         {
             Miss::AskAgain
         } else {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, bail};
 use locksim_conformance::clients::{Action, Case, Measurement, Milestone, Timeline, Variant};
 use locksim_model::{ClientId, Time};
-use locksim_params::Params;
+use locksim_params::Resolved;
 use rustix::process::Signal;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
@@ -28,7 +28,7 @@ const LONGEST_MESSAGE: usize = 100;
 pub struct Trial<'a> {
     case: &'a Case,
     build: &'a Build,
-    params: Params,
+    resolved: Resolved,
     clients: Vec<Script>,
     backend: Backend,
     sandbox: Sandbox,
@@ -43,18 +43,18 @@ impl<'a> Trial<'a> {
         case: &'a Case,
         build: &'a Build,
     ) -> Result<Trial<'a>> {
-        let (params, sandbox) = (case.params(), whole.part()?);
-        let starting = Backend::start([whole, &sandbox], shared, &params, case.variant);
+        let (resolved, sandbox) = (case.resolved(), whole.part()?);
+        let starting = Backend::start([whole, &sandbox], shared, &resolved, case.variant);
         let backend = timeout(START, starting).await.context("the server does not answer")??;
         let lock = format!("lock-{:x}", fastrand::u64(..));
         let (sender, log) = mpsc::unbounded_channel();
         let mut clients = Vec::new();
-        for name in params.setup().client_ids() {
+        for name in resolved.setup().client_ids() {
             clients.push(
                 Script::start(&sandbox, case, build, &backend, name, &lock, sender.clone()).await?,
             );
         }
-        Ok(Trial { case, build, params, clients, backend, sandbox, log })
+        Ok(Trial { case, build, resolved, clients, backend, sandbox, log })
     }
 
     /// Carries the run out. From here on it counts, whatever goes wrong.
@@ -82,7 +82,8 @@ impl<'a> Trial<'a> {
     /// The messages of the library's entry that the clients have printed.
     fn messages(&self) -> Vec<String> {
         let output: String = self.clients.iter().map(Script::output).collect();
-        let known = self.params.library().into_iter().flat_map(|library| library.messages);
+        let known =
+            self.resolved.params().library().into_iter().flat_map(|library| library.messages);
         let lines = known.filter_map(|message| output[output.find(message.text)?..].lines().next());
         lines.map(|line| line.chars().take(LONGEST_MESSAGE).collect()).collect()
     }
@@ -113,18 +114,18 @@ impl<'a> Trial<'a> {
             self.carry_out(operation).await?;
         }
         // A leader's times depend only on its renewals, and Patroni has begun those long before.
-        if self.params.workload.is_leader() {
+        if self.resolved.setup().workload.kind().is_leader() {
             start = faults_start;
         }
         sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;
-        for (name, client) in self.params.setup().client_ids().zip(&mut self.clients) {
+        for (name, client) in self.resolved.setup().client_ids().zip(&mut self.clients) {
             let ends = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(name, signal));
             client.require_no_failure(operations.iter().any(|(_, it)| ends.contains(it)))?;
         }
         let rest = std::iter::from_fn(|| self.log.try_recv().ok());
         log.extend(rest.map(|(at, milestone)| (at.since(start), milestone)));
         let log = log.into_iter().map(|(at, milestone)| (at.as_millis() as u64, milestone));
-        Ok(Timeline::of(self.params.workload, log))
+        Ok(Timeline::of(self.resolved.setup().workload.kind(), log))
     }
 
     async fn break_replication(&self) {
@@ -141,7 +142,7 @@ impl<'a> Trial<'a> {
 
     /// Lets the other clients ask for the lock, and all of them again in each period of a job.
     fn start_timers(&self, start: Stamp) {
-        let setup = self.params.setup();
+        let setup = *self.resolved.setup();
         for name in setup.client_ids() {
             let first = start.after(real(setup.clients[name].start.since(Time::ZERO)));
             let times = std::iter::successors(Some(first), move |at| {
@@ -161,7 +162,7 @@ impl<'a> Trial<'a> {
 
     /// Waits for A's renewal that the model expects at about `due`, and returns its time.
     async fn first_renewal(&self, due: Stamp) -> Result<Stamp> {
-        let interval = real(self.params.setup().renewal_interval());
+        let interval = real(self.resolved.setup().renewal_interval());
         sleep_until(due.before(interval / 2)).await;
         let proxies = self.clients[A.index()].proxies.iter();
         let request = futures::future::select_all(proxies.map(|it| Box::pin(it.next_request())));

@@ -27,7 +27,7 @@ pub enum Operation {
 /// All operations of a case, in order.
 pub fn of(case: &Case) -> Result<Vec<(Time, Operation)>> {
     let mut all = Vec::new();
-    for fault in case.params().setup().faults.iter() {
+    for fault in case.resolved().setup().faults.iter() {
         let Start::At(at) = fault.start else {
             bail!("these clients are seen from outside, so a fault has to start at a time");
         };
@@ -42,7 +42,7 @@ pub fn of(case: &Case) -> Result<Vec<(Time, Operation)>> {
 /// The operations of one fault, each with its time since the start of that fault.
 fn operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duration, Operation)>> {
     use Operation::{Cut, Refuse, Swallow};
-    let (params, now, length) = (case.params(), Duration::ZERO, fault.length());
+    let (resolved, now, length) = (case.resolved(), Duration::ZERO, fault.length());
     let during = |operation: fn(ClientId, bool) -> Operation, client| {
         let end = fault.extent.length().map(|length| (length, operation(client, false)));
         [(now, operation(client, true))].into_iter().chain(end)
@@ -62,15 +62,21 @@ fn operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duration, Ope
         (FaultKind::Partition, Target::Connection(client, None)) => during(Cut, client).collect(),
         (FaultKind::Outage | FaultKind::Refuse | FaultKind::Forget, _) => {
             // Only HTTP gives each request a connection of its own.
-            let hang = if params.service == ServiceKind::Kubernetes { Swallow } else { Cut };
+            let hang = if resolved.setup().service.kind() == ServiceKind::Kubernetes {
+                Swallow
+            } else {
+                Cut
+            };
             let form = if fault.kind == FaultKind::Outage { hang } else { Refuse };
             let mut all: Vec<_> =
-                params.setup().client_ids().flat_map(|it| during(form, it)).collect();
+                resolved.setup().client_ids().flat_map(|it| during(form, it)).collect();
             // A server that only hangs keeps its connections, so it runs on if its sessions outlast that.
-            let silence = length + params.setup().renewal_interval();
-            let is_brief =
-                fault.kind == FaultKind::Outage && silence < params.profile().granted_lease;
-            if let Some(start) = time_to_restart(params.service, fault.kind).filter(|_| !is_brief) {
+            let silence = length + resolved.setup().renewal_interval();
+            let is_brief = fault.kind == FaultKind::Outage
+                && silence < resolved.setup().profile().granted_lease;
+            if let Some(start) =
+                time_to_restart(resolved.setup().service.kind(), fault.kind).filter(|_| !is_brief)
+            {
                 all.extend([
                     (now, Operation::KillServers),
                     (length.saturating_sub(start), Operation::StartServers),

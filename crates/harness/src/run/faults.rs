@@ -109,7 +109,7 @@ impl Stage {
             }
             (FaultKind::Failover, _) => {
                 let first = Node::Server(ServerId::FIRST);
-                let what = match self.params.profile().protocol {
+                let what = match self.resolved.setup().profile().protocol {
                     Protocol::Keys(rules) => {
                         EventKind::Promoted { behind: rules.lag.unwrap_or_default() }
                     }

@@ -14,8 +14,11 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
-use locksim_model::{self, Anchor, ClientId, EventKind, Fault, Node, Protocol, Start, Time, Trace};
-use locksim_params::Params;
+use locksim_model::{
+    self, Anchor, Check, ClientId, EventKind, Fault, Node, Polling, Protocol, ReleaseMode, Start,
+    Time, Trace, Vigilance,
+};
+use locksim_params::Resolved;
 pub use process::CLIENT;
 use process::{Heard, Process};
 use record::Record;
@@ -73,14 +76,14 @@ const TRIES: u32 = 5;
 /// or if the machine is too busy.
 pub async fn run(
     sandbox: &Sandbox,
-    params: Params,
+    resolved: Resolved,
     lock: &str,
     servers: impl AsyncFn() -> Result<Shared>,
 ) -> Result<Observed> {
     for attempt in 0..TRIES {
         let servers = servers().await?;
         let stalls = Stalls::watch();
-        let observed = once(sandbox, &servers, params, &format!("{lock}-{attempt}")).await;
+        let observed = once(sandbox, &servers, resolved, &format!("{lock}-{attempt}")).await;
         let still = stalls.longest();
         if still <= STILL {
             return Ok(Observed { stalls: attempt, ..observed? });
@@ -90,8 +93,13 @@ pub async fn run(
     bail!("the machine is too busy: it stood still during each of {TRIES} runs")
 }
 
-async fn once(sandbox: &Sandbox, servers: &Shared, params: Params, lock: &str) -> Result<Observed> {
-    let mut stage = Stage::set(sandbox, servers, params, lock).await?;
+async fn once(
+    sandbox: &Sandbox,
+    servers: &Shared,
+    resolved: Resolved,
+    lock: &str,
+) -> Result<Observed> {
+    let mut stage = Stage::set(sandbox, servers, resolved, lock).await?;
     stage.play().await?;
     Ok(stage.observed())
 }
@@ -124,7 +132,7 @@ struct Participant {
 
 /// All that takes part in a run.
 struct Stage {
-    params: Params,
+    resolved: Resolved,
     servers: Shared,
     participants: Vec<Participant>,
     storage: Storage,
@@ -137,44 +145,54 @@ struct Stage {
 }
 
 impl Stage {
-    async fn set(sandbox: &Sandbox, servers: &Shared, params: Params, lock: &str) -> Result<Stage> {
-        if let Some(what) = scope::left_out(params) {
+    async fn set(
+        sandbox: &Sandbox,
+        servers: &Shared,
+        resolved: Resolved,
+        lock: &str,
+    ) -> Result<Stage> {
+        if let Some(what) = scope::left_out(resolved) {
             bail!("{what} cannot be run on real servers");
         }
-        let service = Service::of(params.service)
+        let service = Service::of(resolved.setup().service.kind())
             .context("the harness has no client of its own for this service")?;
-        let latency = real(params.latency);
-        let storage = Storage::start(sandbox.ip(), params.storage).await?;
+        let latency = real(resolved.setup().latency);
+        let storage = Storage::start(sandbox.ip(), resolved.setup().check.policy()).await?;
         let (to, heard) = mpsc::unbounded_channel();
         let (addresses, witnesses) = {
             let servers = servers.lock().await;
             (servers.addresses(), servers.witness(lock).await?)
         };
+        let keys = if let Protocol::Keys(rules) = resolved.setup().profile().protocol {
+            Some(rules)
+        } else {
+            None
+        };
         let mut participants = Vec::new();
-        for client in params.setup().client_ids() {
+        for client in resolved.setup().client_ids() {
             let mut proxies = Vec::new();
             for &address in &addresses {
                 proxies.push(Proxy::open(sandbox.address(), address, latency).await?);
             }
             let to_storage = Proxy::open(sandbox.address(), storage.address(), latency).await?;
-            let job = params.setup().clients[client];
+            let job = resolved.setup().clients[client];
             let config = ClientConfig {
                 service,
                 servers: proxies.iter().map(Proxy::address).collect(),
                 storage: to_storage.address(),
                 lock: lock.to_owned(),
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
-                lease: real(params.lease),
+                lease: real(resolved.setup().service.requested_lease().unwrap_or_default()),
                 work: real(job.work),
                 renew: job.renewing == locksim_model::Renewing::Always,
                 check: job.checks_lease,
-                obey: params.abort_on_lease_loss,
-                mark: params.fence_reads,
+                obey: job.vigilance == Vigilance::Clock,
+                mark: matches!(resolved.setup().check, Check::Fencing { on_reads: true, .. }),
                 patience: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),
-                drift_allowance: real(params.profile().drift_allowance()),
-                retry: real(params.retry),
-                naive_release: ClientConfig::is_naive(params.release),
+                drift_allowance: real(resolved.setup().profile().drift_allowance()),
+                retry: real(keys.map_or(Polling::DEFAULT, |it| it.polling).retry),
+                naive_release: keys.is_some_and(|it| it.release == ReleaseMode::Naive),
             };
             let process = Process::start(sandbox, client, &config, to.clone())?;
             let (servers, storage) = (proxies, to_storage);
@@ -192,10 +210,10 @@ impl Stage {
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
         let crashes = |fault: &Fault| matches!(fault.kind, locksim_model::FaultKind::Restart);
-        let keep = matches!(params.profile().protocol, Protocol::Sessions(_))
-            || !params.setup().faults.iter().any(crashes);
+        let keep = matches!(resolved.setup().profile().protocol, Protocol::Sessions(_))
+            || !resolved.setup().faults.iter().any(crashes);
         let mut stage = Stage {
-            params,
+            resolved,
             servers: servers.clone(),
             participants,
             storage,
@@ -237,10 +255,10 @@ impl Stage {
         let start = self.start();
         self.record.start = start;
         for participant in &self.participants {
-            let asks = self.params.setup().clients[participant.client].start.since(Time::ZERO);
+            let asks = self.resolved.setup().clients[participant.client].start.since(Time::ZERO);
             self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
         }
-        for fault in self.params.setup().faults.iter().copied() {
+        for fault in self.resolved.setup().faults.to_vec() {
             match fault.start {
                 // A fault from the beginning has to be there before the first client asks.
                 Start::At(at) if at.as_micros() == 0 => self.begin(fault).await?,
@@ -251,7 +269,7 @@ impl Stage {
                 Start::After { .. } => self.waiting.push(fault),
             }
         }
-        let length = Duration::from_micros(Trace::of(self.params.setup()).end.as_micros());
+        let length = Duration::from_micros(Trace::of(*self.resolved.setup()).end.as_micros());
         let limit = start.after(length + GRACE);
         while !self.is_over() {
             let next = self.event_queue.iter().map(|&(at, _)| at).min().unwrap_or(limit);
@@ -273,7 +291,7 @@ impl Stage {
     /// model. They are multiples of the bucket on the clock that times the run.
     fn start(&self) -> Stamp {
         let soon = Stamp::now().after(Duration::from_millis(50));
-        match self.params.profile().protocol {
+        match self.resolved.setup().profile().protocol {
             Protocol::Sessions(rules) if !rules.bucket.is_zero() => {
                 soon.round_up(real(rules.bucket))
             }
@@ -305,7 +323,7 @@ impl Stage {
     async fn settle(&mut self) -> Result<()> {
         let sent = |said: &&(ClientId, ClientEvent)| said.1.what == ClientEventKind::WriteSent;
         let sent = self.record.said.iter().filter(sent).count();
-        let longest = self.params.setup().faults.iter().map(|fault| fault.length()).max();
+        let longest = self.resolved.setup().faults.iter().map(|fault| fault.length()).max();
         let limit = Stamp::now().after(real(longest.unwrap_or_default()) + SLACK);
         while self.storage.arrivals().len() < sent && Stamp::now() < limit {
             tokio::time::sleep(LOOK).await;
@@ -407,7 +425,7 @@ impl Stage {
             }
         }
         let granted = self.record.grant(ClientId::A).map(|grant| grant.lease);
-        Observed { trace: self.record.trace(self.params), tokens, granted, stalls: 0 }
+        Observed { trace: self.record.trace(self.resolved), tokens, granted, stalls: 0 }
     }
 }
 

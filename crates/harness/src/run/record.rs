@@ -4,7 +4,7 @@ use locksim_model::{
     ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Period, Protocol, Refusal,
     RunEnd, ServerId, Time, Token, Trace, Version, Vigilance, WorkloadKind, Write,
 };
-use locksim_params::Params;
+use locksim_params::Resolved;
 
 use super::truth::{self, Known, Rule, Sight};
 use crate::protocol::{ClientEvent, ClientEventKind, Grant, Why};
@@ -27,16 +27,16 @@ pub struct Record {
 
 impl Record {
     /// The run as the model would tell it.
-    pub fn trace(&self, params: Params) -> Trace {
-        let mut events = self.clients(&params);
+    pub fn trace(&self, resolved: Resolved) -> Trace {
+        let mut events = self.clients(&resolved);
         events.extend(self.ends_of_promises());
-        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival, &params)));
+        events.extend(self.arrivals.iter().map(|arrival| self.arrival(arrival, &resolved)));
         events.extend(self.done.iter().map(|&(at, actor, kind)| self.event(at, actor, kind)));
-        events.extend(self.service(&params));
+        events.extend(self.service(&resolved));
         events.sort_by_key(|event| (event.at, event.actor));
         let end = events.last().map_or(Time::ZERO, |event| event.at);
-        let outcome = Outcome::of_events(&events, self.end(end, &params));
-        Trace { setup: params.setup(), events, end, outcome }
+        let outcome = Outcome::of_events(&events, self.end(end, &resolved));
+        Trace { setup: *resolved.setup(), events, end, outcome }
     }
 
     /// The fencing token of each client that got the lock.
@@ -60,7 +60,7 @@ impl Record {
         Event { at: at.in_run(self.start), actor, attempt: None, kind }
     }
 
-    fn clients(&self, params: &Params) -> Vec<Event> {
+    fn clients(&self, resolved: &Resolved) -> Vec<Event> {
         let told = |&(client, ref said): &(ClientId, ClientEvent)| {
             let token = self.token(client).map(Token::from);
             let value = Some(LockValue::new(0, client));
@@ -77,7 +77,7 @@ impl Record {
                     EventKind::Extended { until: until.in_run(self.start) }
                 }
                 ClientEventKind::LearnedLoss => EventKind::LearnedLoss {
-                    heeded: params.setup().clients[client].vigilance == Vigilance::Clock,
+                    heeded: resolved.setup().clients[client].vigilance == Vigilance::Clock,
                     assumed: false,
                 },
                 ClientEventKind::InDoubt => EventKind::InDoubt,
@@ -149,11 +149,12 @@ impl Record {
         ends
     }
 
-    fn arrival(&self, arrival: &Arrival, params: &Params) -> Event {
+    fn arrival(&self, arrival: &Arrival, resolved: &Resolved) -> Event {
         let Arrival { at, write, client, fate } = arrival;
         let write = Write {
             client: *client,
-            period: (params.workload == WorkloadKind::Cron).then_some(Period::FIRST),
+            period: (resolved.setup().workload.kind() == WorkloadKind::Cron)
+                .then_some(Period::FIRST),
             token: write.token.map(Token::from),
             value: Some(LockValue::new(0, *client)),
             base: Version::from(write.base),
@@ -173,11 +174,11 @@ impl Record {
         self.event(*at, Node::Storage, kind)
     }
 
-    fn service(&self, params: &Params) -> Vec<Event> {
-        let servers = params.setup().servers();
-        let rule = match params.profile().protocol {
+    fn service(&self, resolved: &Resolved) -> Vec<Event> {
+        let servers = resolved.setup().servers();
+        let rule = match resolved.setup().profile().protocol {
             Protocol::Keys(_) => {
-                Rule::Keys { majority: usize::from(params.profile().majority()), servers }
+                Rule::Keys { majority: usize::from(resolved.setup().profile().majority()), servers }
             }
             Protocol::Sessions(_) | Protocol::Record(_) | Protocol::Connection(_) => Rule::Queue,
         };
@@ -204,9 +205,9 @@ impl Record {
         truth::events(rule, &self.sights, &known)
     }
 
-    fn end(&self, at: Time, params: &Params) -> RunEnd {
-        let mut end = RunEnd { at, guarantee: params.setup().guarantee(), ..RunEnd::default() };
-        for client in params.setup().client_ids() {
+    fn end(&self, at: Time, resolved: &Resolved) -> RunEnd {
+        let mut end = RunEnd { at, guarantee: resolved.setup().guarantee(), ..RunEnd::default() };
+        for client in resolved.setup().client_ids() {
             let dead = self.done.iter().any(|&(_, actor, kind)| {
                 actor == Node::Client(client) && kind == EventKind::Crashed
             });

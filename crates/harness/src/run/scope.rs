@@ -1,11 +1,12 @@
 //! Which runs the harness cannot carry out.
 
-use locksim_model::{self, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
-use locksim_params::{ClockSetting, Params, Renewal, TokenSource};
+use locksim_model::{Duration, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
+use locksim_params::{ClockSetting, Renewal, Resolved, TokenSource};
 
 /// A setting that no real run can have, if the link has one.
-pub fn left_out(params: Params) -> Option<&'static str> {
-    let skips = crate::compare::model(params)
+pub fn left_out(resolved: Resolved) -> Option<&'static str> {
+    let params = resolved.params();
+    let skips = crate::compare::model(resolved)
         .events
         .iter()
         .any(|it| matches!(it.kind, EventKind::Skipped { .. }));
@@ -31,7 +32,7 @@ pub fn left_out(params: Params) -> Option<&'static str> {
         Some("again=on")
     } else if params.clock != ClockSetting::Step {
         Some("clock=slew")
-    } else if params.jitter != locksim_model::Duration::ZERO {
+    } else if params.jitter != Duration::ZERO {
         Some("jitter")
     } else {
         None

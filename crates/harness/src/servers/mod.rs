@@ -14,8 +14,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use clock::Clock;
-use locksim_model::{ClientId, Fault, FaultKind, ServerId, ServiceKind};
-use locksim_params::{Keyword, Params, Scenario};
+use locksim_model::{ClientId, Fault, FaultKind, Protocol, ServerId, ServiceKind};
+use locksim_params::{Keyword, Resolved, Scenario};
 use program::Package;
 pub use program::Program;
 use tokio::net::TcpStream;
@@ -66,14 +66,15 @@ pub struct Needs {
 
 impl Needs {
     /// What this link needs.
-    pub fn of(params: &Params) -> Needs {
-        let faults = params.setup().faults;
+    pub fn of(resolved: &Resolved) -> Needs {
+        let setup = resolved.setup();
+        let faults = setup.faults;
         let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
         let clock = any(|fault| fault.kind == FaultKind::Jump && fault.target.server().is_some());
         let restarts = any(|fault| fault.kind == FaultKind::Restart);
         let has_outage = any(|fault| fault.kind == FaultKind::Outage);
-        let servers = match params.service {
+        let servers = match resolved.setup().service.kind() {
             ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over || has_outage => 3,
             ServiceKind::Redis if fails_over => 2,
             ServiceKind::Etcd
@@ -84,22 +85,35 @@ impl Needs {
             | ServiceKind::Kubernetes
             | ServiceKind::Postgres
             | ServiceKind::ShedLock
-            | ServiceKind::Consul => params.setup().servers(),
+            | ServiceKind::Consul => resolved.setup().servers(),
         };
-        let (tick, max_session) = (real(params.tick), params.max_session.map(real));
+        let (tick, max_session) = match setup.service {
+            locksim_model::Service::ZooKeeper(it) => (real(it.tick), it.max_session.map(real)),
+            _ => (Duration::ZERO, None),
+        };
+        let lag =
+            if let Protocol::Keys(rules) = setup.profile().protocol { rules.lag } else { None };
         // In that scenario the replica must not know of the lock, however busy the machine is.
-        let lag = (params.scenario != Scenario::Failover).then(|| real(params.lag));
+        let lag = lag.filter(|_| resolved.params().scenario != Scenario::Failover).map(real);
         // Each run has a lock with another name, so several runs can share servers to which nothing
         // happens.
         let alone = fails_over || clock || restarts || has_outage;
-        Needs { service: params.service, servers, tick, max_session, lag, clock, alone }
+        Needs {
+            service: resolved.setup().service.kind(),
+            servers,
+            tick,
+            max_session,
+            lag,
+            clock,
+            alone,
+        }
     }
 
     /// The same without a cluster: one server, those of Redlock, or Redis with a replica that is so far
     /// behind.
-    pub fn without_cluster(params: &Params, lag: Option<Duration>) -> Needs {
-        let servers = if lag.is_some() { 2 } else { params.setup().servers() };
-        Needs { servers, lag, ..Needs::of(params) }
+    pub fn without_cluster(resolved: &Resolved, lag: Option<Duration>) -> Needs {
+        let servers = if lag.is_some() { 2 } else { resolved.setup().servers() };
+        Needs { servers, lag, ..Needs::of(resolved) }
     }
 
     /// Whether servers with these needs can serve several runs at once.

@@ -1,20 +1,19 @@
 //! The panel that compares the run with a second one.
 
-use locksim_params::Keyword;
 use leptos::prelude::*;
-
 use locksim_analysis::Run;
 use locksim_analysis::comparison::first_difference;
+use locksim_model::{Policy, ServiceKind, Time};
+use locksim_params::{Against, Keyword, other_service, swapped};
+use locksim_view::diagram::{Runs, Scene, quick_verdict};
+use locksim_view::text::comparison::{against_name, check_name, names, parting};
+use locksim_view::text::{Verdict, service_name, why_unavailable};
+
 use crate::app::context::{use_navigator, use_panels, use_run, use_timeline, use_url};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
 use crate::app::tasks::requests::{PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::worker::WorkerResource;
-use locksim_params::{Against, other_service, swapped};
-use locksim_view::diagram::{Runs, Scene, quick_verdict};
-use locksim_model::{Policy, ServiceKind, Time};
-use locksim_view::text::comparison::{against_name, check_name, names, parting};
-use locksim_view::text::{Verdict, service_name, why_unavailable};
 
 /// The choice of the second run, and the verdicts of both.
 #[component]

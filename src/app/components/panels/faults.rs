@@ -3,22 +3,22 @@
 mod overlay;
 mod search;
 
-use locksim_model::search::Bounds;
 use leptos::prelude::*;
-
 use locksim_analysis::editor::{
     FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
 };
+use locksim_model::search::Bounds;
+use locksim_model::{Duration, Extent, Fault, Node, Time};
+use locksim_params::{Kind, Resolved, Value, faults, ranges};
+use locksim_view::text::editor::{beginning_name, victim_name, what_happens};
+use overlay::Overlay;
+use search::Search;
+
 use crate::app::browser;
 use crate::app::context::{use_navigator, use_panels, use_player, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
-use locksim_params::{Kind, Resolved, Value, faults, ranges};
-use locksim_model::{Duration, Extent, Fault, Node, Time};
-use locksim_view::text::editor::{beginning_name, victim_name, what_happens};
-use overlay::Overlay;
-use search::Search;
 
 /// The state shared by the fault list and the timeline overlay.
 #[derive(Clone, Copy)]
@@ -120,7 +120,10 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     let all = move || times.with(victims);
     let names = move || {
         times.with(|times| {
-            all().into_iter().map(|who| victim_name(who, times.run().setup())).collect::<Vec<String>>()
+            all()
+                .into_iter()
+                .map(|who| victim_name(who, times.run().setup()))
+                .collect::<Vec<String>>()
         })
     };
     let choose_who = move |chosen: usize| {
@@ -301,7 +304,9 @@ fn AsText(editor: Editor) -> impl IntoView {
             text.split([',', ' ', '\n']).filter(|entry| !entry.is_empty()).collect();
         let setup = times.with_untracked(|times| *times.run().setup());
         match faults::read(&entries.join(","), &setup) {
-            Ok(faults) => editor.apply(Change::Step, times.with_untracked(|it| it.with_faults(faults))),
+            Ok(faults) => {
+                editor.apply(Change::Step, times.with_untracked(|it| it.with_faults(faults)))
+            }
             Err(messages) => errors.set(messages),
         }
     };

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::Scene;
+use locksim_view::text::{Line, facts, instant, log, seconds, status, unbroken};
 
 use crate::app::browser;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline};
-use locksim_view::diagram::Scene;
-use locksim_model::Time;
-use locksim_view::text::{Line, facts, instant, log, seconds, status, unbroken};
 
 /// The log, with the current step highlighted.
 #[component]

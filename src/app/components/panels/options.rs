@@ -2,14 +2,14 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
+use locksim_params::{KEYS, Key, Kind, changed_options, options, schema};
+use locksim_view::diagram::Place;
+use locksim_view::text::{renewal_meaning, service_name, settings};
 
 use crate::app::components::sentence::{FieldError, set_key};
 use crate::app::context::{use_navigator, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::url::{Change, UrlState};
-use locksim_params::{KEYS, Key, Kind, changed_options, options, schema};
-use locksim_view::diagram::Place;
-use locksim_view::text::{renewal_meaning, service_name, settings};
 
 /// The settings that are not specific to a service, grouped under headings.
 static GROUPS: [(&str, &[&Key]); 4] = [

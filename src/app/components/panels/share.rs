@@ -3,8 +3,13 @@
 mod embed;
 mod gif;
 
+use embed::Embed;
+use gif::GifExport;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_model::{Duration, Time};
+use locksim_params::{Query, ResolvedQuery, View};
+use locksim_view::diagram::{self, Place, Scene, Theme, export};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
@@ -16,11 +21,6 @@ use crate::app::context::{
 };
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
-use locksim_params::{Query, ResolvedQuery, View};
-use locksim_view::diagram::{self, Place, Scene, Theme, export};
-use locksim_model::{Duration, Time};
-use embed::Embed;
-use gif::GifExport;
 
 /// An export format.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -43,7 +43,12 @@ impl Format {
     ];
 
     /// Creates the file. The error is a message for the user.
-    async fn make(self, scene: &Scene, query: &ResolvedQuery, run_url: &str) -> Result<Blob, &'static str> {
+    async fn make(
+        self,
+        scene: &Scene,
+        query: &ResolvedQuery,
+        run_url: &str,
+    ) -> Result<Blob, &'static str> {
         let (text, media_type) = match self {
             Format::Png => return png(&diagram::plain(scene, None)).await,
             Format::Svg => {
@@ -66,8 +71,10 @@ pub fn Share() -> impl IntoView {
     let (panels, timeline) = (use_panels(), use_timeline());
     let status = RwSignal::new(String::new());
     let shown = Signal::derive(move || {
-                let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
- url.query().edit(|query| query.view.t = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO)))
+        let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
+        url.query().edit(|query| {
+            query.view.t = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
+        })
     });
     let run_url = move || export::address(&browser::url(), &shown.get());
     let button = |(file, name, extension): (Format, &'static str, &'static str)| {

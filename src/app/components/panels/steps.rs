@@ -1,13 +1,13 @@
 //! The list of steps below the timeline: either the keyframes or the full log.
 
 use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::{Beat, BeatKind};
+use locksim_view::text::seconds;
 
 use crate::app::browser;
 use crate::app::context::{use_player, use_run, use_timeline, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
-use locksim_view::diagram::{Beat, BeatKind};
-use locksim_model::Time;
-use locksim_view::text::seconds;
 
 /// The keyframes, with a button that switches to the full log.
 #[component]

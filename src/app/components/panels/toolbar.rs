@@ -1,6 +1,8 @@
 //! The toolbar below the verdict, and the panels that it opens.
 
 use leptos::prelude::*;
+use locksim_params::{options, schema};
+use locksim_view::diagram::Place;
 
 use super::steps::Steps;
 use crate::app::browser;
@@ -8,8 +10,6 @@ use crate::app::context::{use_navigator, use_panels, use_presenter, use_run, use
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::UrlState;
-use locksim_params::{options, schema};
-use locksim_view::diagram::Place;
 
 /// Returns whether an embedded figure enables any toolbar button.
 pub fn has_toolbar(url: UrlState) -> bool {

@@ -1,12 +1,12 @@
 //! The canvas that displays the timeline.
 
 use leptos::prelude::*;
+use locksim_view::diagram::{Picture, Place, Theme};
 
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::context::{use_quiz, use_run, use_timeline, use_url};
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
-use locksim_view::diagram::{Picture, Place, Theme};
 
 /// The printed width in pixels: A4 without margins.
 const PRINT_WIDTH: f64 = 718.0;

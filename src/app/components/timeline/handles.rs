@@ -1,11 +1,11 @@
 //! The draggable handles for the lease and pause durations.
 
 use leptos::prelude::*;
+use locksim_view::diagram::{Grip, HandleKind, slide};
 
 use crate::app::browser;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
 use crate::app::controllers::resizer::{duration_of, slider_range};
-use locksim_view::diagram::{Grip, HandleKind, slide};
 
 /// An invisible slider on top of a handle in the diagram, for pointer and keyboard input.
 #[component]

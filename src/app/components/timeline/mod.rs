@@ -4,14 +4,14 @@ mod canvas;
 mod handles;
 pub mod keyframes;
 
+use canvas::Canvas;
+use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_view::diagram::{BeatKind, HandleKind};
 
 use crate::app::browser;
 use crate::app::context::{use_lesson, use_run, use_timeline};
-use locksim_view::diagram::{BeatKind, HandleKind};
-use canvas::Canvas;
-use handles::Handle;
 
 /// The layout width of a slide in pixels, before it is scaled to the screen.
 const SLIDE_WIDTH: f64 = 760.0;
@@ -88,8 +88,9 @@ fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
 /// Renders the timeline as SVG in several widths, of which the style sheet displays one.
 #[cfg(feature = "ssr")]
 fn prerendered() -> impl IntoView {
-    use crate::app::context;
     use locksim_view::diagram::{Place, svg};
+
+    use crate::app::context;
 
     let (url, run, quiz) = (context::use_url(), context::use_run(), context::use_quiz());
     let (scene, question) = (run.scene_untracked(), quiz.open_question());

@@ -2,20 +2,20 @@
 
 use leptos::portal::Portal;
 use leptos::prelude::*;
+use locksim_analysis::editor::{Sentence, Word, pressed};
+use locksim_model::{Duration, Extent, Node, ServerId, Time};
+use locksim_params::{ranges, schema};
+use locksim_view::diagram::{Lane, Picture, nearest, slide};
+use locksim_view::text::editor::{press_hint, victim_name, what_happens};
+use locksim_view::text::seconds;
 
 use super::Editor;
-use locksim_analysis::editor::{Sentence, Word, pressed};
 use crate::app::browser;
 use crate::app::context::{use_drag, use_panels, use_player, use_timeline, use_url};
 use crate::app::state::drag::DragState;
 use crate::app::state::panels::Panel;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
-use locksim_params::{ranges, schema};
-use locksim_view::diagram::{Lane, Picture, nearest, slide};
-use locksim_model::{Duration, Extent, Node, ServerId, Time};
-use locksim_view::text::editor::{press_hint, victim_name, what_happens};
-use locksim_view::text::seconds;
 
 /// The granularity of dragging.
 const STEP: Duration = Duration::from_millis(100);
@@ -171,8 +171,8 @@ fn LaneTarget(
     let on_move = move |event: web_sys::PointerEvent| {
         let x = pointer_x(&event);
         let at = time_at(timeline, x);
-        let text =
-            added(at).map(|fault| times.with_untracked(|it| press_hint(&fault, at, it.run().setup())));
+        let text = added(at)
+            .map(|fault| times.with_untracked(|it| press_hint(&fault, at, it.run().setup())));
         let top = untrack(|| lane(timeline, who)).map_or(0.0, |lane| lane.top);
         let half = text.as_ref().map_or(0.0, |text| text.len() as f64 * 4.0 + 9.0);
         let x = x.min(untrack(|| timeline.width()) - half).max(half);

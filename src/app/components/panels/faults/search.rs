@@ -1,20 +1,21 @@
 //! The search for faults that violate a property.
 
-use locksim_params::Keyword;
 use std::time::Duration;
 
 use leptos::prelude::*;
-
 use locksim_model::search::{self, Bounds, FaultKinds};
+use locksim_model::{FaultKind, Property};
+use locksim_params::{Ask, Inquiry, Keyword, Resolved};
+use locksim_view::text::search::{
+    SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs,
+};
+use locksim_view::text::{fault_names, property_clause};
+
 use crate::app::context::{use_navigator, use_panels, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
 use crate::app::tasks::slices::run_in_slices;
-use locksim_params::{Ask, Inquiry, Resolved};
-use locksim_model::{FaultKind, Property};
-use locksim_view::text::search::{SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs};
-use locksim_view::text::{fault_names, property_clause};
 
 #[derive(Clone, Copy, PartialEq)]
 enum Status {
@@ -38,7 +39,8 @@ type LastJob = StoredValue<Option<Job>, LocalStorage>;
 pub fn Search() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
     let run = Memo::new(move |_| url.run());
-    let defaults = Memo::new(move |_| Bounds::new(Property::worst(run.get().setup().workload.kind())));
+    let defaults =
+        Memo::new(move |_| Bounds::new(Property::worst(run.get().setup().workload.kind())));
     let bounds = RwSignal::new(defaults.get_untracked());
     Effect::watch(move || defaults.get(), move |defaults, _, _| bounds.set(*defaults), false);
 
@@ -54,7 +56,10 @@ pub fn Search() -> impl IntoView {
     let start = move || {
         let input = (run.get_untracked(), bounds.get_untracked());
         if job.read_value().as_ref().is_none_or(|job| job.input != input) {
-            job.set_value(Some(Job { input, search: search::Search::within(input.0.search_space(input.1)) }));
+            job.set_value(Some(Job {
+                input,
+                search: search::Search::within(input.0.search_space(input.1)),
+            }));
             progress.set(0.0);
         }
         status.set(Status::Running);

@@ -1,19 +1,18 @@
 //! Exports the run as an embeddable figure: a snippet with a preview, or a single file.
 
-use locksim_params::Keyword;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_params::{Keyword, ResolvedQuery, Subject, ThemeChoice};
+use locksim_view::diagram::embed::{
+    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
+};
+use locksim_view::diagram::export::file_name;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
 use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::browser::download::{blob, download};
-use locksim_params::{ResolvedQuery, Subject, ThemeChoice};
-use locksim_view::diagram::embed::{
-    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
-};
-use locksim_view::diagram::export::file_name;
 
 /// The name of the published npm package. See `docs/releasing.md`.
 const PACKAGE: Option<&str> = option_env!("NPM_PACKAGE");

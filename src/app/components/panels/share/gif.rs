@@ -3,12 +3,12 @@
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
+use locksim_view::diagram::export::{Gif, file_name};
+use locksim_view::diagram::{Scene, frames};
 use web_sys::Blob;
 
 use crate::app::browser::download::{FAILED, blob, download, rasterize};
 use crate::app::context::{use_run, use_url};
-use locksim_view::diagram::export::{Gif, file_name};
-use locksim_view::diagram::{Scene, frames};
 
 /// The export button and its status.
 #[component]

@@ -1,0 +1,17 @@
+//! Searches for the smallest fault that loses an update under a Redis lock, with and without a
+//! compare-and-set at the storage.
+
+use locksim_model::search::{Bounds, Search};
+use locksim_model::{Check, Duration, Property, Service, ServiceKind, Setup};
+
+fn main() {
+    let redis = Setup::new(Service::new(ServiceKind::Redis, Duration::from_secs(5)));
+    for check in [Check::Nothing, Check::Version] {
+        let result =
+            Search::new(Setup { check, ..redis }, Bounds::new(Property::LostUpdate)).finish();
+        println!("{check:?}: {:?}, after {} runs", result.answer(), result.runs);
+        for fault in result.counterexample.iter().flat_map(|setup| setup.faults.iter()) {
+            println!("  {fault:?}");
+        }
+    }
+}

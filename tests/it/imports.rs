@@ -1,0 +1,122 @@
+//! Checks that no two source files import each other, directly or through others. Cargo rules out
+//! cycles only between crates.
+//!
+//! A module and its own descendants may import each other. A name that is imported through a
+//! re-export counts as imported from the file that defines it.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::path::Path;
+
+use syn::{Item, UseTree};
+
+/// A path from the crate root, such as `["limits", "margin"]`.
+type ModulePath = Vec<String>;
+
+/// The `use` items of each file of a crate: the name that each one binds, and the path as written.
+type Imports = BTreeMap<ModulePath, Vec<(String, ModulePath)>>;
+
+fn read_imports(path: &Path, module: ModulePath, imports: &mut Imports) {
+    let name = path.file_stem().expect("it has a name").to_string_lossy().into_owned();
+    if path.is_dir() {
+        for entry in fs::read_dir(path).expect("the folder can be read") {
+            let child = entry.expect("the folder can be read").path();
+            let stem = child.file_stem().expect("it has a name").to_string_lossy().into_owned();
+            let is_own = ["mod", "lib", "main"].contains(&stem.as_str());
+            let inner = module.iter().cloned().chain((!is_own).then_some(stem)).collect();
+            read_imports(&child, inner, imports);
+        }
+    } else if path.extension().is_some_and(|it| it == "rs") {
+        let text = fs::read_to_string(path).expect("the file can be read");
+        let file = syn::parse_file(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
+        let own = imports.entry(module).or_default();
+        for item in file.items {
+            if let Item::Use(item) = item {
+                flatten(&item.tree, Vec::new(), own);
+            }
+        }
+    }
+}
+
+fn flatten(tree: &UseTree, mut path: ModulePath, into: &mut Vec<(String, ModulePath)>) {
+    let (last, name) = match tree {
+        UseTree::Path(it) => {
+            path.push(it.ident.to_string());
+            return flatten(&it.tree, path, into);
+        }
+        UseTree::Group(it) => {
+            return it.items.iter().for_each(|it| flatten(it, path.clone(), into));
+        }
+        UseTree::Name(it) => (it.ident.to_string(), it.ident.to_string()),
+        UseTree::Rename(it) => (it.ident.to_string(), it.rename.to_string()),
+        UseTree::Glob(_) => ("*".into(), "*".into()),
+    };
+    path.push(last);
+    into.push((name, path));
+}
+
+/// Returns the file that defines what `path` names in the file `from`. For a name from another crate,
+/// that is `from` itself.
+fn defining_file(imports: &Imports, from: &[String], path: &[String]) -> ModulePath {
+    let mut module = from.to_vec();
+    for (place, segment) in path.iter().enumerate() {
+        let child = [&module[..], std::slice::from_ref(segment)].concat();
+        match segment.as_str() {
+            "crate" => module.clear(),
+            "super" => drop(module.pop()),
+            "self" => {}
+            _ if imports.contains_key(&child) => module = child,
+            _ if place == 0 => break,
+            _ => {
+                let reexport = imports[&module].iter().find(|(name, _)| name == segment);
+                return reexport
+                    .map_or(module.clone(), |(_, it)| defining_file(imports, &module, it));
+            }
+        }
+    }
+    module
+}
+
+/// Returns the files that are part of a cycle, or lie between two cycles.
+fn files_in_cycles(imports: &Imports) -> BTreeSet<String> {
+    let mut edges = BTreeSet::new();
+    for (from, own) in imports {
+        let targets = own.iter().map(|(_, path)| defining_file(imports, from, path));
+        let others = targets.filter(|to| !to.starts_with(from) && !from.starts_with(to));
+        edges.extend(others.map(|to| (from.join("::"), to.join("::"))));
+    }
+    loop {
+        let (sources, targets): (BTreeSet<_>, BTreeSet<_>) = edges.iter().cloned().unzip();
+        if sources == targets {
+            return sources;
+        }
+        edges.retain(|(from, to)| targets.contains(from) && sources.contains(to));
+    }
+}
+
+#[test]
+fn no_files_import_each_other_except_a_module_and_its_descendants() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let crates = fs::read_dir(root.join("crates")).expect("the folder can be read");
+    let crates = crates.map(|entry| entry.expect("the folder can be read").path());
+    let mut found = BTreeMap::new();
+    for package in crates.chain([root.into(), root.join("xtask")]) {
+        let mut imports = Imports::new();
+        read_imports(&package.join("src"), Vec::new(), &mut imports);
+        found.insert(package, files_in_cycles(&imports));
+    }
+    found.retain(|_, files| !files.is_empty());
+    assert!(found.is_empty(), "{found:#?}");
+}
+
+#[test]
+fn a_cycle_through_a_reexport_is_found() {
+    let path = |text: &str| text.split_terminator("::").map(String::from).collect::<ModulePath>();
+    let imports = Imports::from([
+        (path(""), vec![("B".into(), path("b::B"))]),
+        (path("a"), vec![("B".into(), path("crate::B"))]),
+        (path("b"), vec![("A".into(), path("super::a::A"))]),
+        (path("c"), vec![("A".into(), path("crate::a::A"))]),
+    ]);
+    assert_eq!(files_in_cycles(&imports), BTreeSet::from(["a".into(), "b".into()]));
+}
