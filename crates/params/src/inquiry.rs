@@ -95,7 +95,6 @@ impl Ask {
 mod tests {
     use super::*;
     use crate::Query;
-    use crate::notice::Notice;
 
     #[test]
     fn a_question_is_written_as_it_is_read() {
@@ -127,7 +126,7 @@ mod tests {
              after a colon, up to {} small letters, figures and .~:_- in all. none is used.",
             Ask::LONGEST
         );
-        assert_eq!(notices.iter().map(Notice::to_string).collect::<Vec<String>>(), [said]);
+        assert_eq!(notices.iter().map(ToString::to_string).collect::<Vec<String>>(), [said]);
     }
 
     /// A number from 0 to 9, and usually 5.

@@ -1,9 +1,9 @@
 //! Turns the parameters of a link into a [`Setup`]. This is the only place that expands a scenario.
 
 use locksim_model::{
-    Anchor, Check, ClientId, ClientSetup, Clients, Duration, Extent, Failover, Fault, FaultKind,
-    FaultList, Policy, Protocol, Release, Renewing, Route, ServerId, Setup, Start, Target, Time,
-    Vigilance, Workload, WorkloadKind,
+    Anchor, Check, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent, Failover, Fault,
+    FaultKind, FaultList, Policy, Profile, Protocol, Release, Renewing, Route, ServerId, Setup,
+    Start, Target, Time, Vigilance, Workload, WorkloadKind,
 };
 
 use super::choices::{
@@ -63,10 +63,10 @@ impl Params {
 
     /// Returns the minimum downtime of a server that has lost its keys: with `restart=delayed`, long
     /// enough for all of them to expire.
-    fn restart_delay(&self) -> Duration {
+    fn restart_delay(&self, setup: &Setup) -> Duration {
         match self.restart {
             Restart::Delayed if self.has_option(ServiceOption::Restart) => {
-                (self.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
+                (setup.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
             }
             Restart::Delayed | Restart::Prompt => Duration::ZERO,
         }
@@ -97,31 +97,34 @@ impl Params {
 
     /// Returns the run that these validated parameters stand for.
     pub(crate) fn expand(&self) -> Setup {
-        let params = self.configured_by_library();
         let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =
-            params;
-        let release = Release { unlock: params.unlock, hold: params.hold };
-        let setup = Setup {
-            service: params.lock_service(),
-            workload: match params.workload {
+            *self;
+        let release = Release { unlock: self.unlock, hold: self.hold };
+        let mut setup = Setup {
+            service: self.lock_service(),
+            workload: match self.workload {
                 WorkloadKind::Update => Workload::Update { release, retries },
                 WorkloadKind::Cron => Workload::Cron { every, release },
                 WorkloadKind::Leader => Workload::Leader { retries },
             },
-            check: params.storage_check(),
-            clients: Clients::new(params.clients, |id| params.client(id)),
-            library: params.client_rules(),
+            check: self.storage_check(),
+            clients: Clients::new(self.clients, |id| self.client(id)),
+            library: ClientRules::Standard,
             interval,
             deadline,
-            releases_at_shutdown: params.releases_at_shutdown(),
+            releases_at_shutdown: self.releases_at_shutdown(),
             latency,
             jitter,
-            slew: (params.clock == ClockSetting::Slew).then_some(params.slew),
-            restart_delay: params.restart_delay(),
-            faults: params.scenario_faults(),
+            slew: (self.clock == ClockSetting::Slew).then_some(self.slew),
+            restart_delay: Duration::ZERO,
+            faults: FaultList::default(),
             seed,
         };
-        setup.with_faults(setup.faults.filter_map(|_, it| Some(setup.with_restart_delay(it))))
+        self.configure_library(&mut setup);
+        // The restart delay and the faults depend on the lease, which the library may have set.
+        setup.restart_delay = self.restart_delay(&setup);
+        let faults = self.scenario_faults(&setup);
+        setup.with_faults(faults.filter_map(|_, it| Some(setup.with_restart_delay(it))))
     }
 
     fn storage_check(&self) -> Check {
@@ -144,8 +147,6 @@ impl Params {
             JobOfA::Works | JobOfA::Renews => self.pause,
         };
         let leads = self.workload.is_leader();
-        // A program hears bad news only from its renewals.
-        let program = self.library().filter(|_| self.has_renewals()).map(|it| it.vigilance);
         ClientSetup {
             start: self.start_of(id),
             work: if leads { work.max(LEAST_UPDATE) } else { work },
@@ -164,8 +165,7 @@ impl Params {
                 Vigilance::Library
             } else {
                 Vigilance::None
-            }
-            .max(program.unwrap_or(Vigilance::None)),
+            },
         }
     }
 
@@ -186,23 +186,23 @@ impl Params {
         params
     }
 
-    fn scenario_faults(&self) -> FaultList {
+    fn scenario_faults(&self, setup: &Setup) -> FaultList {
         use FaultKind::{
             Delay, Failover as FailsOver, Hang, Jump, Partition, Restart, Revoke, Stop,
         };
-        let (params, a) = (self, ClientId::A);
-        let offset = match params.workload {
-            WorkloadKind::Update | WorkloadKind::Cron => INTO_WORK.min(self.client(a).work / 2),
+        let (profile, a) = (setup.profile(), ClientId::A);
+        let offset = match self.workload {
+            WorkloadKind::Update | WorkloadKind::Cron => INTO_WORK.min(setup.clients[a].work / 2),
             // With its usual values, client-go renews at `INTO_TERM`. The fault comes after that.
-            WorkloadKind::Leader if params.profile().is_timed_by_waiters() => INTO_TERM + INTO_WORK,
+            WorkloadKind::Leader if profile.is_timed_by_waiters() => INTO_TERM + INTO_WORK,
             WorkloadKind::Leader => INTO_TERM,
         };
         let only = |fault: Fault, start| [fault.starting(start)].into();
         let in_work = |fault| only(fault, Start::After { client: a, anchor: Anchor::Work, offset });
         let for_good = |kind| in_work(Fault::new(kind, Target::Client(a), Extent::Forever));
-        let (length, lasting) = (params.pause, Extent::For(params.pause));
-        let step = Extent::By(params.profile().finite_lease() + Duration::from_secs(1));
-        match params.scenario {
+        let (length, lasting) = (self.pause, Extent::For(self.pause));
+        let step = Extent::By(profile.finite_lease() + Duration::from_secs(1));
+        match self.scenario {
             Scenario::Normal | Scenario::Overrun | Scenario::Late => FaultList::default(),
             Scenario::Pause => in_work(Fault::pause(a, length)),
             Scenario::CheckPause => only(Fault::pause(a, length), Start::on(a, Anchor::Checked)),
@@ -214,35 +214,37 @@ impl Params {
             Scenario::Partition => {
                 in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
             }
-            Scenario::Outage => in_work(params.down.lasting(length)),
+            Scenario::Outage => in_work(self.down.lasting(length)),
             Scenario::Hang => for_good(Hang),
             Scenario::Stop => for_good(Stop),
             Scenario::Revoke => for_good(Revoke),
-            Scenario::ClockJump if params.profile().goes_by_client_clocks() => {
+            Scenario::ClockJump if profile.goes_by_client_clocks() => {
                 [Fault::new(Jump, Target::Client(ClientId::B), step)].into()
             }
-            Scenario::ClockJump => self.with_bare_majority(|last| Fault::new(Jump, last, step)),
-            Scenario::Failover => self.with_bare_majority(|last| match params.profile().failover {
+            Scenario::ClockJump => {
+                with_bare_majority(&profile, |last| Fault::new(Jump, last, step))
+            }
+            Scenario::Failover => with_bare_majority(&profile, |last| match profile.failover {
                 Failover::Election | Failover::Promotion => {
                     Fault::new(FailsOver, Target::Service, Extent::Instant)
                 }
                 Failover::Restart => Fault::new(Restart, last, Extent::For(QUICK_RESTART)),
             }),
-            Scenario::Custom => params.faults,
+            Scenario::Custom => self.faults,
         }
     }
+}
 
-    /// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
-    /// one of them.
-    fn with_bare_majority(&self, fault: impl Fn(Target) -> Fault) -> FaultList {
-        let (a, reached) = (ClientId::A, self.profile().majority());
-        let cut = |server| {
-            Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
-        };
-        let cuts = ServerId::first(self.profile().servers).skip(reached.into()).map(cut);
-        let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
-        // There are fewer servers than places in the list.
-        FaultList::of(cuts.chain([fault(last).starting(Start::on(a, Anchor::Acquired))]))
-            .unwrap_or_default()
-    }
+/// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
+/// one of them.
+fn with_bare_majority(profile: &Profile, fault: impl Fn(Target) -> Fault) -> FaultList {
+    let (a, reached) = (ClientId::A, profile.majority());
+    let cut = |server| {
+        Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
+    };
+    let cuts = ServerId::first(profile.servers).skip(reached.into()).map(cut);
+    let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
+    // There are fewer servers than places in the list.
+    FaultList::of(cuts.chain([fault(last).starting(Start::on(a, Anchor::Acquired))]))
+        .unwrap_or_default()
 }

@@ -1,7 +1,7 @@
 //! The table of needs: what is needed, and what the present and the proposed settings achieve.
 
+use locksim_model::Policy;
 use locksim_model::limits::NoLimit;
-use locksim_model::{Policy, Vigilance};
 use locksim_params::Resolved;
 use locksim_params::library::Topic;
 use locksim_view::Resource;
@@ -135,11 +135,7 @@ fn note(advice: &Advice, row: &Assessment) -> String {
             let short = "A job can be much shorter than its longest work. A late or frozen client then finds the lock free.";
             [short].into_iter().chain(lock.notes_on(Topic::Skew).filter(|_| lock.once)).collect()
         }
-        Need::Cut if lock.library().is_some_and(|it| it.vigilance == Vigilance::None) => {
-            vec![
-                "This needs your own timer that stops the leader. The library does not tell it that its lock is lost.",
-            ]
-        }
+        Need::Cut => lock.notes_on(Topic::Partition).collect(),
         _ => Vec::new(),
     };
     notes.join(" ")

@@ -1,10 +1,11 @@
 //! What an entry says about a library.
 
-use locksim_model::{ClientRules, ServiceKind, Vigilance};
+use locksim_model::{ServiceKind, Setup};
 
-use super::settings::SettingsMapping;
+use super::settings::Rule;
 use crate::keyword_enum;
 use crate::library_id::LibraryId;
+use crate::params::Params;
 use crate::schema::Key;
 
 /// A library that takes locks.
@@ -24,12 +25,14 @@ pub struct Library {
     pub behaviour: &'static str,
     /// The service that it talks to.
     pub service: ServiceKind,
-    /// The defaults, validation rules and effects of the library's own settings.
-    pub(super) settings: SettingsMapping,
-    /// How it waits, renews and connects.
-    pub client: ClientRules,
-    /// Which bad news stops the work of its program, if that renews its lease.
-    pub vigilance: Vigilance,
+    /// The URL keys whose default differs with this library, and their values as written in a URL.
+    /// Published URLs rely on them, because they omit default values.
+    pub(super) defaults: &'static [(&'static Key, &'static str)],
+    /// Reads the library's settings from the parameters, and applies them and the library's client
+    /// behavior to the setup.
+    pub(super) configure: fn(&Params, &mut Setup),
+    /// Returns the validation rules for the library's settings, in the order that it checks them.
+    pub(super) rules: fn(&Params) -> Vec<Rule>,
     /// How its settings are labeled, printed and entered.
     pub fields: &'static [Field],
     /// Whether it changes settings that break a rule, and does not refuse them.
@@ -172,6 +175,15 @@ pub struct Note {
     pub text: &'static str,
 }
 
+impl Note {
+    /// The warning for a library that never notifies the application when its lock is lost.
+    pub(super) const LOCK_LOSS_UNREPORTED: Note = Note {
+        topic: Topic::Partition,
+        text: "This needs your own timer that stops the leader. The library does not tell it that \
+            its lock is lost.",
+    };
+}
+
 /// A place in the answer of the check.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Topic {
@@ -179,6 +191,8 @@ pub enum Topic {
     Change(&'static Key),
     /// Beside the limit for outages.
     Outage,
+    /// Beside the duration of a split brain after a network partition.
+    Partition,
     /// At the field of the wait, in a few words.
     WaitField,
     /// Beside the wait after a crash.

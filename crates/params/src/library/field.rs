@@ -45,6 +45,11 @@ impl When {
 }
 
 impl Params {
+    /// Returns whether lock holders renew their lease.
+    pub(super) fn renews(&self) -> bool {
+        self.renewal() != Renewal::Off
+    }
+
     /// Returns these parameters with each `auto` replaced by its value, as a library needs it.
     pub(super) fn spelled_out(&self) -> Params {
         let profile = self.profile();

@@ -1,6 +1,6 @@
 //! Reads the entry of a library: its defaults, its client and its rules.
 
-use locksim_model::{ClientRules, Duration};
+use locksim_model::{Duration, Setup};
 
 use super::settings::Rule;
 use super::{Field, Library, LibraryId, Relation, Topic};
@@ -10,10 +10,14 @@ impl LibraryId {
     /// The run with this library and its defaults.
     pub fn params(self) -> Params {
         let library = self.entry();
-        let mut params =
-            Params { library: Some(self), service: library.service, ..Params::default() };
-        (library.settings.apply_defaults)(&mut params);
-        params
+        let params = Params { library: Some(self), service: library.service, ..Params::default() };
+        let mut query = Query::from(params);
+        for (key, text) in library.defaults {
+            if let Some(value) = key.kind.parse(text) {
+                (key.set)(&mut query, value);
+            }
+        }
+        query.params
     }
 
     /// The same, with some keys of a link on top.
@@ -72,17 +76,11 @@ impl Params {
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
     }
 
-    /// Returns these parameters with the lease, the renewal and the service options that the
-    /// library derives from its own settings.
-    pub(crate) fn configured_by_library(mut self) -> Params {
+    /// Applies the settings and the client behavior of the selected library, if any, to `setup`.
+    pub(crate) fn configure_library(&self, setup: &mut Setup) {
         if let Some(library) = self.library() {
-            (library.settings.configure)(&mut self);
+            (library.configure)(self, setup);
         }
-        self
-    }
-
-    pub(crate) fn client_rules(&self) -> ClientRules {
-        self.library().map_or(ClientRules::Standard, |it| it.client)
     }
 
     /// The first rule of the library that these settings break. The model still runs them.
@@ -92,7 +90,7 @@ impl Params {
         let mut candidates = Library::all().filter(|it| it.service == self.service);
         let only = candidates.next().filter(|_| candidates.next().is_none());
         let library = self.library().or(only)?;
-        (library.settings.rules)(&self.spelled_out()).into_iter().find_map(|rule| {
+        (library.rules)(&self.spelled_out()).into_iter().find_map(|rule| {
             let Rule { key, value, relation, bound, bound_name } = rule;
             let value = value.filter(|&value| !relation.holds(value, bound))?;
             let field = library.field(key, self)?;

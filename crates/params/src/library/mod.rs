@@ -1,9 +1,12 @@
 //! The catalog of client libraries. Each has a folder with its settings, its spec and its example
 //! client.
 //!
-//! A library's `Settings` type holds its values under the library's own names, and determines the
-//! defaults, the validation and the lock configuration of a run with that library. Its [`Library`]
-//! spec adds the behavior that cannot be configured, and the texts that the checker shows.
+//! A library's `Settings` type holds its values under the library's own names. `from_params` reads
+//! them from the URL parameters, `rules` validates them, and `configure` applies them to the
+//! [`Setup`](locksim_model::Setup), together with the library's client rules and abort behavior.
+//! Which clients renew their lease is left to the scenario, because it can differ between clients.
+//!
+//! The [`Library`] spec adds the URL defaults and the texts that the checker shows.
 
 mod entry;
 mod field;
@@ -89,7 +92,8 @@ mod tests {
     #[test]
     fn client_rules_match_the_protocol_of_the_service() {
         for library in Library::all() {
-            let pair = (library.client, library.id.params().profile().protocol);
+            let setup = library.id.params().expand();
+            let pair = (setup.library, setup.profile().protocol);
             let is_match = matches!(
                 pair,
                 (ClientRules::Standard, _)
@@ -101,12 +105,9 @@ mod tests {
     }
 
     #[test]
-    fn settings_survive_a_round_trip_through_the_parameters() {
-        for library in Library::all() {
-            for query in ["", "lease=7&renew=off&tries=1", "renew=work&deadline=auto&hold=2"] {
-                let params = library.id.with(query);
-                assert_eq!(params.configured_by_library(), params, "{}: {query}", library.name);
-            }
+    fn defaults_are_valid_values_of_their_keys() {
+        for (key, text) in Library::all().flat_map(|library| library.defaults) {
+            assert!(key.kind.parse(text).is_some(), "{}={text}", key.name);
         }
     }
 }

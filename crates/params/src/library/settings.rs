@@ -1,54 +1,15 @@
-//! A library's own settings, their validation, and their mapping to and from the parameters of a run.
+//! What the libraries' `Settings` types share: validation rules and the abort behavior.
 
-use locksim_model::Duration;
+use locksim_model::{ClientSetup, Duration, Setup, Vigilance};
 
-use crate::choices::Renewal;
-use crate::params::Params;
 use crate::schema::Key;
 
-/// The settings of a client library, under the library's own names.
-pub(super) trait LibrarySettings: Sized {
-    /// The library's defaults. Published URLs rely on them, because they omit default values.
-    const DEFAULT: Self;
-
-    /// Reads the settings from URL parameters.
-    fn from_params(params: &Params) -> Self;
-
-    /// Sets the lease, the renewal and the service options that result from these settings. All
-    /// other parameters keep their values, so a URL can override what the library has no setting for.
-    fn apply(&self, params: &mut Params);
-
-    /// Sets the defaults of parameters that are not settings of the library, such as its workload.
-    fn apply_usage_defaults(_params: &mut Params) {}
-
-    /// Returns the library's validation rules for these settings, in the order that it checks them.
-    fn rules(&self) -> Vec<Rule> {
-        Vec::new()
-    }
-}
-
-/// The operations of a [`LibrarySettings`] type as function pointers, so that all libraries share
-/// one spec type and the code that uses it is not generic.
-#[derive(Debug)]
-pub(super) struct SettingsMapping {
-    /// Sets all defaults of the library.
-    pub apply_defaults: fn(&mut Params),
-    /// Reads the library's settings from the parameters, and applies them.
-    pub configure: fn(&mut Params),
-    /// Reads the library's settings from the parameters, and returns their validation rules.
-    pub rules: fn(&Params) -> Vec<Rule>,
-}
-
-impl SettingsMapping {
-    pub const fn of<S: LibrarySettings>() -> SettingsMapping {
-        SettingsMapping {
-            apply_defaults: |params| {
-                S::apply_usage_defaults(params);
-                S::DEFAULT.apply(params);
-            },
-            configure: |params| S::from_params(params).apply(params),
-            rules: |params| S::from_params(params).rules(),
-        }
+/// Makes every client abort its work on at least the signals of `level`. This has no effect in a run
+/// without renewals, because only a renewal can reveal that the lock is lost.
+pub(super) fn abort_on(setup: &mut Setup, level: Vigilance) {
+    if setup.has_renewals() {
+        *setup =
+            setup.map_clients(|_, it| ClientSetup { vigilance: it.vigilance.max(level), ..it });
     }
 }
 
@@ -100,21 +61,6 @@ impl Relation {
             Relation::AtMost => value <= bound,
             Relation::AtLeast => value >= bound,
             Relation::Above => value > bound,
-        }
-    }
-}
-
-impl Params {
-    /// Returns whether lock holders renew their lease.
-    pub(super) fn renews(&self) -> bool {
-        self.renewal() != Renewal::Off
-    }
-
-    /// Turns renewal on or off, keeping `auto` and `work` where they already have that effect.
-    /// Set the lease first, because a lock without expiry is never renewed.
-    pub(super) fn set_renews(&mut self, renews: bool) {
-        if self.renews() != renews {
-            self.renew = if renews { Renewal::On } else { Renewal::Off };
         }
     }
 }

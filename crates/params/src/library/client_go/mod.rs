@@ -3,18 +3,17 @@
 //! It defines the protocol, so `crates/model/src/service/kubernetes.rs` has its timing. Its rules are those of
 //! `NewLeaderElector`.
 
-use locksim_model::{ClientRules, Duration, ReleaseMode, ServiceKind, Vigilance, WorkloadKind};
+use locksim_model::{Duration, ServiceKind, Setup, Vigilance};
 
-use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::settings::{Relation, Rule, abort_on};
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
     Usage,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE, SHUTDOWN, STORAGE};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
 use crate::{Params, Shutdown};
 
-/// The fields of `LeaderElectionConfig`, with the defaults of the core Kubernetes components.
-/// `None` stands for `auto` in a URL.
+/// The fields of `LeaderElectionConfig`. `None` stands for `auto` in a URL.
 struct Settings {
     lease_duration: Duration,
     renew_deadline: Option<Duration>,
@@ -22,14 +21,7 @@ struct Settings {
     release_on_cancel: bool,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        lease_duration: Duration::from_secs(15),
-        renew_deadline: Some(Duration::from_secs(10)),
-        retry_period: Some(Duration::from_secs(2)),
-        release_on_cancel: false,
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings {
             lease_duration: params.lease,
@@ -39,16 +31,12 @@ impl LibrarySettings for Settings {
         }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.lease_duration;
-        params.deadline = self.renew_deadline;
-        params.interval = self.retry_period;
-        params.shutdown = if self.release_on_cancel { Shutdown::Release } else { Shutdown::Auto };
-    }
-
-    fn apply_usage_defaults(params: &mut Params) {
-        params.workload = WorkloadKind::Leader;
-        params.release = ReleaseMode::Naive;
+    fn configure(&self, setup: &mut Setup) {
+        setup.service = setup.service.with_lease(self.lease_duration);
+        setup.deadline = self.renew_deadline;
+        setup.interval = self.retry_period;
+        setup.releases_at_shutdown = self.release_on_cancel;
+        abort_on(setup, Vigilance::Library);
     }
 
     fn rules(&self) -> Vec<Rule> {
@@ -74,9 +62,16 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Kubernetes,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Standard,
-    vigilance: Vigilance::Library,
+    // The timing is that of the core Kubernetes components.
+    defaults: &[
+        (&WORKLOAD, "leader"),
+        (&LEASE, "15"),
+        (&INTERVAL, "2"),
+        (&DEADLINE, "10"),
+        (&RELEASE, "naive"),
+    ],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("LeaseDuration", &LEASE, Unit::GoSeconds),
         Field::new("RenewDeadline", &DEADLINE, Unit::GoSeconds),

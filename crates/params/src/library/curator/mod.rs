@@ -5,9 +5,11 @@
 //! `handleStateChange`). The state LOST comes a whole session after SUSPENDED
 //! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup, Vigilance,
+};
 
-use super::settings::{LibrarySettings, SettingsMapping};
+use super::settings::abort_on;
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
     Usage,
@@ -23,13 +25,7 @@ struct Settings {
     tick_time: Duration,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        session_timeout: Duration::from_secs(60),
-        max_session_timeout: None,
-        tick_time: Duration::from_secs(2),
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings {
             session_timeout: params.lease,
@@ -38,10 +34,21 @@ impl LibrarySettings for Settings {
         }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.session_timeout;
-        params.max_session = self.max_session_timeout;
-        params.tick = self.tick_time;
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::ZooKeeper(service) = &mut setup.service {
+            service.lease = self.session_timeout;
+            service.max_session = self.max_session_timeout;
+            service.tick = self.tick_time;
+        }
+        setup.library = ClientRules::Sessions(SessionClientRules {
+            renewal_delay: Duration::from_millis(100),
+            reconnect_delay: Duration::from_secs(1),
+            suspends_leadership: true,
+            times_expiry_from_disconnect: true,
+            requeues_on_expiry: true,
+            ..SessionClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Library);
     }
 }
 
@@ -58,16 +65,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/apache/curator",
     behaviour: BEHAVIOUR,
     service: ServiceKind::ZooKeeper,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Sessions(SessionClientRules {
-        renewal_delay: Duration::from_millis(100),
-        reconnect_delay: Duration::from_secs(1),
-        suspends_leadership: true,
-        times_expiry_from_disconnect: true,
-        requeues_on_expiry: true,
-        ..SessionClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Library,
+    defaults: &[(&LEASE, "60")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new("sessionTimeoutMs", &LEASE, Unit::Millis),
         Field::new("maxSessionTimeout", &MAX_SESSION, Unit::Millis),

@@ -4,9 +4,11 @@
 //! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not look for its own key after
 //! its wait (`concurrency/election.go`), so the program does that.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup, Vigilance,
+};
 
-use super::settings::{LibrarySettings, SettingsMapping};
+use super::settings::abort_on;
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
@@ -20,16 +22,18 @@ struct Settings {
     checks_own_key: bool,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings { ttl: Duration::from_secs(60), checks_own_key: true };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings { ttl: params.lease, checks_own_key: params.recheck }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.ttl;
-        params.recheck = self.checks_own_key;
+    fn configure(&self, setup: &mut Setup) {
+        setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
+        setup.library = ClientRules::Sessions(SessionClientRules {
+            renewal_delay: Duration::from_millis(500),
+            ..SessionClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Library);
     }
 }
 
@@ -46,12 +50,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Sessions(SessionClientRules {
-        renewal_delay: Duration::from_millis(500),
-        ..SessionClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Library,
+    defaults: &[(&LEASE, "60")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new("WithTTL", &LEASE, Unit::WholeSeconds),
         Field::new(

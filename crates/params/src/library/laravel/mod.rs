@@ -3,14 +3,11 @@
 //! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
 //! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
 
-use locksim_model::{
-    ClientRules, Duration, KeyClientRules, ReleaseMode, ServiceKind, Vigilance, WorkloadKind,
-};
+use locksim_model::{ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup};
 
-use super::settings::{LibrarySettings, SettingsMapping};
 use super::{Field, Library, LibraryId, Note, Remedy, Topic, Unit};
 use crate::Params;
-use crate::schema::{LEASE, ONCE};
+use crate::schema::{LEASE, ONCE, RELEASE, WORKLOAD};
 
 /// The locking options of a scheduled task.
 struct Settings {
@@ -19,22 +16,18 @@ struct Settings {
     on_one_server: bool,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings =
-        Settings { expires_at: Duration::from_secs(24 * 3_600), on_one_server: false };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings { expires_at: params.lease, on_one_server: params.once }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.expires_at;
-        params.once = self.on_one_server;
-    }
-
-    fn apply_usage_defaults(params: &mut Params) {
-        params.workload = WorkloadKind::Cron;
-        params.release = ReleaseMode::Naive;
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::Redis(service) = &mut setup.service {
+            service.lease = self.expires_at;
+            service.is_once_per_period = self.on_one_server;
+        }
+        setup.library =
+            ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD });
     }
 }
 
@@ -50,9 +43,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD }),
-    vigilance: Vigilance::None,
+    defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new("withoutOverlapping", &LEASE, Unit::Minutes),
         Field::new("onOneServer()", &ONCE, Unit::Choice(&[("off", "no"), ("on", "yes")])),
@@ -74,6 +67,7 @@ pub static LIBRARY: Library = Library {
     ],
     outage_remedy: None,
     notes: &[
+        Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: Topic::Skew,
             text: "onOneServer() forgets a due minute after an hour. The model leaves that out.",

@@ -3,9 +3,11 @@
 //! `using` extends a lock `automaticExtensionThreshold` before its end. It counts the lock from its
 //! first try (`src/index.ts`), so the program makes each try a call of its own.
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Vigilance,
+};
 
-use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::settings::{Relation, Rule, abort_on};
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
@@ -14,46 +16,50 @@ use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
-    /// A required argument, so the default is the simulator's own.
     duration: Duration,
     /// The number of attempts after the first. `None` is unlimited.
     retry_count: Option<u32>,
     retry_delay: Duration,
+    /// The remaining lease at which `using()` renews the lock. It has no URL key.
+    automatic_extension_threshold: Duration,
     /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
     calls_using: bool,
     servers: u8,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        duration: Duration::from_secs(5),
-        retry_count: Some(10),
-        retry_delay: Duration::from_millis(200),
-        calls_using: false,
-        servers: 1,
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings {
             duration: params.lease,
             retry_count: params.tries.map(|tries| tries.saturating_sub(1)),
             retry_delay: params.retry,
+            automatic_extension_threshold: Duration::from_millis(500),
             calls_using: params.renews(),
             servers: params.nodes,
         }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.duration;
-        params.tries = self.retry_count.map(|retries| retries.saturating_add(1));
-        params.retry = self.retry_delay;
-        params.set_renews(self.calls_using);
-        params.nodes = self.servers;
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::Redlock(service) = &mut setup.service {
+            service.lease = self.duration;
+            service.polling.tries = self.retry_count.map(|retries| retries.saturating_add(1));
+            service.polling.retry = self.retry_delay;
+            service.nodes = self.servers;
+        }
+        setup.library = ClientRules::Keys(KeyClientRules {
+            renewal_threshold: Some(self.automatic_extension_threshold),
+            renewal_delay: Duration::from_millis(50),
+            retry_jitter: Some(Duration::from_millis(100)),
+            request_timeout: Some(Duration::from_millis(500)),
+            ..KeyClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Clock);
     }
 
     fn rules(&self) -> Vec<Rule> {
         let renewed_lease = self.calls_using.then_some(self.duration);
-        vec![Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_millis(600))]
+        let shortest = self.automatic_extension_threshold + Duration::from_millis(100);
+        vec![Rule::new(&LEASE, renewed_lease, Relation::AtLeast, shortest)]
     }
 }
 
@@ -70,15 +76,10 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/mike-marcacci/node-redlock",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules {
-        renewal_threshold: Some(Duration::from_millis(500)),
-        renewal_delay: Duration::from_millis(50),
-        retry_jitter: Some(Duration::from_millis(100)),
-        request_timeout: Some(Duration::from_millis(500)),
-        ..KeyClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Clock,
+    // `duration` is a required argument, so its default is the simulator's own.
+    defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("duration", &LEASE, Unit::Millis),
         Field::new("retryCount", &TRIES, Unit::Retries),

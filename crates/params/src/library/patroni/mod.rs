@@ -7,17 +7,15 @@
 //! old primary's API (`ha.py`, `fetch_node_status`). Its rules are those of `config.py`,
 //! `_validate_and_adjust_timeouts`.
 
-use locksim_model::{
-    ClientRules, Duration, ServiceKind, SessionClientRules, Vigilance, WorkloadKind,
-};
+use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Setup, Vigilance};
 
-use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::settings::{Relation, Rule, abort_on};
 use super::{
     Field, Language, Library, LibraryId, ManualRemedy, Message, Note, Program, Remedy, SymptomId,
     Topic, Unit, Usage,
 };
 use crate::Params;
-use crate::schema::{DEADLINE, INTERVAL, LEASE, STORAGE};
+use crate::schema::{AGAIN, DEADLINE, INTERVAL, LEASE, STORAGE, WORKLOAD};
 
 /// The timeouts in Patroni's dynamic configuration. `None` stands for `auto` in a URL.
 struct Settings {
@@ -26,26 +24,24 @@ struct Settings {
     retry_timeout: Option<Duration>,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        ttl: Duration::from_secs(30),
-        loop_wait: Some(Duration::from_secs(10)),
-        retry_timeout: Some(Duration::from_secs(10)),
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings { ttl: params.lease, loop_wait: params.interval, retry_timeout: params.deadline }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.ttl;
-        params.interval = self.loop_wait;
-        params.deadline = self.retry_timeout;
-    }
-
-    fn apply_usage_defaults(params: &mut Params) {
-        params.workload = WorkloadKind::Leader;
-        params.retry_job = true;
+    fn configure(&self, setup: &mut Setup) {
+        setup.service = setup.service.with_lease(self.ttl);
+        setup.interval = self.loop_wait;
+        setup.deadline = self.retry_timeout;
+        setup.library = ClientRules::Sessions(SessionClientRules {
+            renewal_delay: Duration::from_millis(100),
+            deadline_margin: Duration::from_millis(2_800),
+            ignores_late_replies: true,
+            takeover_delay: Duration::from_millis(2_200),
+            suspends_leadership: true,
+            ..SessionClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Library);
     }
 
     fn rules(&self) -> Vec<Rule> {
@@ -75,16 +71,15 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/patroni/patroni",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Etcd,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Sessions(SessionClientRules {
-        renewal_delay: Duration::from_millis(100),
-        deadline_margin: Duration::from_millis(2_800),
-        ignores_late_replies: true,
-        takeover_delay: Duration::from_millis(2_200),
-        suspends_leadership: true,
-        ..SessionClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Library,
+    defaults: &[
+        (&WORKLOAD, "leader"),
+        (&LEASE, "30"),
+        (&INTERVAL, "10"),
+        (&DEADLINE, "10"),
+        (&AGAIN, "on"),
+    ],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("ttl", &LEASE, Unit::WholeSeconds),
         Field::new("loop_wait", &INTERVAL, Unit::WholeSeconds),

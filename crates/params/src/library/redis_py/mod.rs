@@ -3,39 +3,41 @@
 //! It asks again after exactly `sleep` (`lock.py`, `acquire`). The program renews from a thread of its
 //! own.
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, ServiceKind, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Vigilance,
+};
 
-use super::settings::{LibrarySettings, SettingsMapping};
+use super::settings::abort_on;
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
 use crate::Params;
 use crate::schema::{LEASE, RENEW, RETRY};
 
-/// The arguments of `Redis.lock()`, and whether the application renews the lock.
+/// The arguments of `Redis.lock()`.
 struct Settings {
     /// With `None`, the lock never expires.
     timeout: Option<Duration>,
     sleep: Duration,
-    calls_reacquire: bool,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings =
-        Settings { timeout: None, sleep: Duration::from_millis(100), calls_reacquire: false };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
-        Settings {
-            timeout: params.lease.finite(),
-            sleep: params.retry,
-            calls_reacquire: params.renews(),
-        }
+        Settings { timeout: params.lease.finite(), sleep: params.retry }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.timeout.unwrap_or(Duration::FOREVER);
-        params.retry = self.sleep;
-        params.set_renews(self.calls_reacquire);
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::Redis(service) = &mut setup.service {
+            service.lease = self.timeout.unwrap_or(Duration::FOREVER);
+            service.polling.retry = self.sleep;
+        }
+        setup.library = ClientRules::Keys(KeyClientRules {
+            renewal_delay: Duration::from_millis(100),
+            retry_jitter: Some(Duration::ZERO),
+            skips_cleanup: true,
+            ..KeyClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Clock);
     }
 }
 
@@ -52,14 +54,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules {
-        renewal_delay: Duration::from_millis(100),
-        retry_jitter: Some(Duration::ZERO),
-        skips_cleanup: true,
-        ..KeyClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Clock,
+    defaults: &[(&LEASE, "none"), (&RETRY, "100")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new("timeout", &LEASE, Unit::Seconds),
         Field::new("sleep", &RETRY, Unit::Seconds),

@@ -4,9 +4,8 @@
 //! 2 s apart (`BaseConfig`). Then the watchdog waits for another third. The model counts only on that.
 //! After a freeze, a renewal can time out and be repeated up to a second later, as a real run shows.
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
+use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup};
 
-use super::settings::{LibrarySettings, SettingsMapping};
 use super::{
     Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
     Usage, When,
@@ -22,22 +21,22 @@ struct Settings {
     lock_watchdog_timeout: Duration,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings =
-        Settings { lease_time: None, lock_watchdog_timeout: Duration::from_secs(30) };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         // The URL key `lease` holds whichever of the two is in effect.
-        if params.renews() {
-            Settings { lease_time: None, lock_watchdog_timeout: params.lease }
-        } else {
-            Settings { lease_time: Some(params.lease), ..Settings::DEFAULT }
-        }
+        let lease_time = (!params.renews()).then_some(params.lease);
+        Settings { lease_time, lock_watchdog_timeout: params.lease }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
-        params.set_renews(self.lease_time.is_none());
+    fn configure(&self, setup: &mut Setup) {
+        let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
+        setup.service = setup.service.with_lease(lease);
+        setup.library = ClientRules::Keys(KeyClientRules {
+            renewal_delay: Duration::from_millis(200),
+            resume_delay: Duration::from_millis(1_100),
+            renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
+            ..KeyClientRules::STANDARD
+        });
     }
 }
 
@@ -54,14 +53,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/redisson/redisson",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redis,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules {
-        renewal_delay: Duration::from_millis(200),
-        resume_delay: Duration::from_millis(1_100),
-        renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
-        ..KeyClientRules::STANDARD
-    }),
-    vigilance: Vigilance::None,
+    defaults: &[(&LEASE, "30"), (&RENEW, "on")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new(
             "lock()",
@@ -96,6 +90,7 @@ pub static LIBRARY: Library = Library {
     ],
     outage_remedy: None,
     notes: &[
+        Note::LOCK_LOSS_UNREPORTED,
         Note { topic: Topic::Change(&RENEW), text: "Any lease time would turn that watchdog off." },
         Note {
             topic: Topic::Outage,

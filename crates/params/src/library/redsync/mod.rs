@@ -4,51 +4,52 @@
 //! of its own, and repeats a failure after 0.5 s. After many failures, go-redis dials only once a
 //! second (`internal/pool`, `tryDial`).
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance};
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Vigilance,
+};
 
-use super::settings::{LibrarySettings, SettingsMapping};
+use super::settings::abort_on;
 use super::{
     Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
 };
 use crate::Params;
-use crate::schema::{LEASE, NODES, RENEW, TRIES};
+use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 
-/// The options of `NewMutex`, and whether the application renews the lock.
+/// The options of `NewMutex`, and the number of Redis servers.
 struct Settings {
     expiry: Duration,
     /// `None` is unlimited.
     tries: Option<u32>,
     /// The mean of the random delay between two attempts.
     retry_delay: Duration,
-    calls_extend: bool,
     servers: u8,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        expiry: Duration::from_secs(8),
-        tries: Some(32),
-        retry_delay: Duration::from_millis(150),
-        calls_extend: false,
-        servers: 1,
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings {
             expiry: params.lease,
             tries: params.tries,
             retry_delay: params.retry,
-            calls_extend: params.renews(),
             servers: params.nodes,
         }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.expiry;
-        params.tries = self.tries;
-        params.retry = self.retry_delay;
-        params.set_renews(self.calls_extend);
-        params.nodes = self.servers;
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::Redlock(service) = &mut setup.service {
+            service.lease = self.expiry;
+            service.polling.tries = self.tries;
+            service.polling.retry = self.retry_delay;
+            service.nodes = self.servers;
+        }
+        setup.library = ClientRules::Keys(KeyClientRules {
+            renewal_delay: Duration::from_millis(100),
+            retry_jitter: Some(Duration::from_millis(100)),
+            renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
+            request_timeout: Some(Duration::from_millis(500)),
+            ..KeyClientRules::STANDARD
+        });
+        abort_on(setup, Vigilance::Clock);
     }
 }
 
@@ -63,15 +64,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/go-redsync/redsync",
     behaviour: BEHAVIOUR,
     service: ServiceKind::Redlock,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules {
-        renewal_delay: Duration::from_millis(100),
-        retry_jitter: Some(Duration::from_millis(100)),
-        renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
-        request_timeout: Some(Duration::from_millis(500)),
-        ..KeyClientRules::STANDARD
-    }),
-    vigilance: Vigilance::Clock,
+    defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |_| Vec::new(),
     fields: &[
         Field::new("WithExpiry", &LEASE, Unit::GoSeconds),
         Field::new("WithTries", &TRIES, Unit::Tries),

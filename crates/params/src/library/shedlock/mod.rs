@@ -4,15 +4,16 @@
 //! renews (`KeepAliveLockProvider`). Its rules are those of that class and of `LockConfiguration`.
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Vigilance, WorkloadKind,
+    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Workload,
 };
 
-use super::settings::{LibrarySettings, Relation, Rule, SettingsMapping};
+use super::settings::{Relation, Rule};
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Unit, Usage,
+    When,
 };
 use crate::Params;
-use crate::schema::{DB_TIME, HOLD, LEASE, RENEW};
+use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, WORKLOAD};
 
 /// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
 struct Settings {
@@ -23,14 +24,7 @@ struct Settings {
     keep_alive: bool,
 }
 
-impl LibrarySettings for Settings {
-    const DEFAULT: Settings = Settings {
-        lock_at_most_for: Duration::from_secs(10 * 60),
-        lock_at_least_for: Duration::ZERO,
-        using_db_time: false,
-        keep_alive: false,
-    };
-
+impl Settings {
     fn from_params(params: &Params) -> Settings {
         Settings {
             lock_at_most_for: params.lease,
@@ -40,16 +34,21 @@ impl LibrarySettings for Settings {
         }
     }
 
-    fn apply(&self, params: &mut Params) {
-        params.lease = self.lock_at_most_for;
-        params.hold = self.lock_at_least_for;
-        params.dbtime = self.using_db_time;
-        params.set_renews(self.keep_alive);
-    }
-
-    fn apply_usage_defaults(params: &mut Params) {
-        params.workload = WorkloadKind::Cron;
-        params.every = Duration::from_secs(3_600);
+    fn configure(&self, setup: &mut Setup) {
+        if let Service::ShedLock(service) = &mut setup.service {
+            service.lease = self.lock_at_most_for;
+            service.dbtime = self.using_db_time;
+        }
+        if let Workload::Update { release, .. } | Workload::Cron { release, .. } =
+            &mut setup.workload
+        {
+            release.hold = self.lock_at_least_for;
+        }
+        setup.library = ClientRules::Keys(KeyClientRules {
+            renewal_delay: Duration::from_millis(100),
+            renewal_retry: RenewalRetry::Never,
+            ..KeyClientRules::STANDARD
+        });
     }
 
     fn rules(&self) -> Vec<Rule> {
@@ -75,13 +74,9 @@ pub static LIBRARY: Library = Library {
     source: "https://github.com/lukas-krecan/ShedLock",
     behaviour: BEHAVIOUR,
     service: ServiceKind::ShedLock,
-    settings: SettingsMapping::of::<Settings>(),
-    client: ClientRules::Keys(KeyClientRules {
-        renewal_delay: Duration::from_millis(100),
-        renewal_retry: RenewalRetry::Never,
-        ..KeyClientRules::STANDARD
-    }),
-    vigilance: Vigilance::None,
+    defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
+    configure: |params, setup| Settings::from_params(params).configure(setup),
+    rules: |params| Settings::from_params(params).rules(),
     fields: &[
         Field::new("lockAtMostFor", &LEASE, Unit::Iso),
         Field::new("lockAtLeastFor", &HOLD, Unit::Iso),
@@ -116,7 +111,7 @@ pub static LIBRARY: Library = Library {
         },
     ],
     outage_remedy: None,
-    notes: &[],
+    notes: &[Note::LOCK_LOSS_UNREPORTED],
 };
 
 pub static PROGRAM: Program = Program {
