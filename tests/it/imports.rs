@@ -82,7 +82,8 @@ fn files_in_cycles(imports: &Imports) -> BTreeSet<String> {
     let mut edges = BTreeSet::new();
     for (from, own) in imports {
         let targets = own.iter().map(|(_, path)| defining_file(imports, from, path));
-        let others = targets.filter(|to| !to.starts_with(from) && !from.starts_with(to));
+        // Imports of a descendant count, so that a cycle cannot hide in a submodule.
+        let others = targets.filter(|to| !from.starts_with(to));
         edges.extend(others.map(|to| (from.join("::"), to.join("::"))));
     }
     loop {

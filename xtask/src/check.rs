@@ -3,35 +3,15 @@
 use std::env;
 
 use anyhow::{Result, ensure};
-use clap::ValueEnum;
+use clap::ValueEnum as _;
 use xshell::{Shell, cmd};
 
-use crate::command::Selection;
+use crate::command::{Selection, Suite};
+use crate::lint::lint;
 use crate::packages::Missing;
 use crate::step::step;
 use crate::tools::{self, WASM};
 use crate::{browser, conformance, site};
-
-/// Checks that need the same programs. The fastest come first, so that mistakes show early.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Suite {
-    /// rustfmt, Clippy and rustdoc.
-    Lints,
-    /// All tests that need nothing but Rust, with every input of each sweep.
-    Native,
-    /// Licences and sources of the dependencies.
-    Dependencies,
-    /// The release build into dist/, which the next two suites test.
-    Build,
-    /// The page in Chromium.
-    Chromium,
-    /// The page in Firefox and WebKit.
-    Engines,
-    /// The code that the page recommends, on real servers.
-    Snippets,
-    /// The model against real lock services.
-    Conformance,
-}
 
 impl Suite {
     fn run(self, sh: &Shell) -> Result<()> {
@@ -93,13 +73,6 @@ fn lints(sh: &Shell) -> Result<()> {
         Ok(cmd!(sh, "cargo clippy --locked --package lock-simulator {page...} -- --deny warnings")
             .run()?)
     })
-}
-
-/// Runs Clippy and rustdoc on the package and features that `options` select.
-pub fn lint(sh: &Shell, options: &[&str]) -> Result<()> {
-    cmd!(sh, "cargo clippy --locked {options...} --all-targets -- --deny warnings").run()?;
-    let rustdoc = cmd!(sh, "cargo doc --locked {options...} --no-deps");
-    Ok(rustdoc.env("RUSTDOCFLAGS", "--deny warnings").run()?)
 }
 
 #[cfg(test)]

@@ -1,8 +1,6 @@
 //! The command line.
 
-use clap::{Args, Parser};
-
-use crate::check::Suite;
+use clap::{Args, Parser, ValueEnum};
 
 /// Builds, serves and checks the simulator.
 #[derive(Debug, PartialEq, Eq, Parser)]
@@ -45,6 +43,27 @@ pub enum Command {
     },
 }
 
+/// Checks that need the same programs. The fastest come first, so that mistakes show early.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum Suite {
+    /// rustfmt, Clippy and rustdoc.
+    Lints,
+    /// All tests that need nothing but Rust, with every input of each sweep.
+    Native,
+    /// Licences and sources of the dependencies.
+    Dependencies,
+    /// The release build into dist/, which the next two suites test.
+    Build,
+    /// The page in Chromium.
+    Chromium,
+    /// The page in Firefox and WebKit.
+    Engines,
+    /// The code that the page recommends, on real servers.
+    Snippets,
+    /// The model against real lock services.
+    Conformance,
+}
+
 /// Which suites `test` runs.
 #[derive(Debug, PartialEq, Eq, Args)]
 pub struct Selection {
@@ -77,8 +96,6 @@ impl Selection {
 
 #[cfg(test)]
 mod tests {
-    use clap::ValueEnum as _;
-
     use super::*;
 
     fn parse(line: &str) -> Option<Command> {

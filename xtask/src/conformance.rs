@@ -6,9 +6,10 @@ use anyhow::{Result, ensure};
 use which::which;
 use xshell::{Shell, cmd};
 
+use crate::lint::lint;
 use crate::packages::{self, Missing, Package};
 use crate::step::step;
-use crate::{cache, check, tools};
+use crate::{cache, tools};
 
 /// The Python packages of the snippets.
 const REQUIREMENTS: &str = "tests/snippets/requirements.txt";
@@ -108,7 +109,7 @@ pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
     tools::require_linters(sh)?;
     step("Lints and tests of the harness", || {
-        check::lint(sh, &["--package", "locksim-harness"])?;
+        lint(sh, &["--package", "locksim-harness"])?;
         Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?)
     })?;
     run(sh, &[])?;

@@ -11,6 +11,7 @@ mod cache;
 mod check;
 mod command;
 mod conformance;
+mod lint;
 mod optimize;
 mod packages;
 mod release;

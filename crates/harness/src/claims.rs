@@ -447,7 +447,7 @@ async fn one(sandbox: &Sandbox, query: &str, place: u32) -> Result<(Tried, Vec<S
     };
     let observed = run::run(sandbox, resolved, "lock", servers).await;
     let observed = observed.with_context(|| format!("the run of {query} failed"))?;
-    let compared = compare(&crate::compare::model(resolved), &observed);
+    let compared = compare(&crate::prediction::predicted_trace(resolved.setup()), &observed);
     Ok((Tried { observed }, compared.complaints()))
 }
 

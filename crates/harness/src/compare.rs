@@ -42,20 +42,6 @@ impl Comparison {
     }
 }
 
-/// The model's run, as far as a real run follows it: of a scheduled job, the first period.
-pub fn model(resolved: Resolved) -> Trace {
-    let mut trace = Trace::of(*resolved.setup());
-    let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
-    if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
-        trace.events.truncate(index);
-        trace.end = trace.events.last().map_or(trace.end, |event| event.at);
-        let end =
-            RunEnd { at: trace.end, guarantee: resolved.setup().guarantee(), ..RunEnd::default() };
-        trace.outcome = Outcome::of_events(&trace.events, end);
-    }
-    trace
-}
-
 /// Compares a real run with the model's.
 pub fn compare(model: &Trace, observed: &Observed) -> Comparison {
     let real = &observed.trace;

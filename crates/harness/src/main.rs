@@ -15,6 +15,7 @@ mod client;
 mod compare;
 mod lengths;
 mod matrix;
+mod prediction;
 mod protocol;
 mod proxy;
 mod run;
@@ -183,7 +184,9 @@ async fn one(query: &str) -> Result<()> {
     };
     let observed = run::run(&sandbox, resolved, "lock", servers).await?;
     println!("{}", text::log_text(&Run::from_trace(&resolved, observed.trace.clone())).trim_end());
-    let complaints = compare::compare(&compare::model(resolved), &observed).complaints();
+    let complaints =
+        compare::compare(&crate::prediction::predicted_trace(resolved.setup()), &observed)
+            .complaints();
     if !complaints.is_empty() {
         bail!("the model has it otherwise:\n{}", complaints.join("\n"));
     }
@@ -206,7 +209,7 @@ mod tests {
         let cells = cells::all();
         assert_eq!(results.cells.len(), cells.len());
         for (kept, cell) in results.cells.iter().zip(cells) {
-            let model = compare::model(cell.run());
+            let model = crate::prediction::predicted_trace(cell.run().setup());
             let outcome = &model.outcome;
             assert_eq!(kept.query, cell.run().print());
             assert_eq!(

@@ -75,7 +75,7 @@ async fn one(
         false => start().await,
     };
     let observed = run::run(sandbox, cell, name, servers).await?;
-    Ok(compare(&crate::compare::model(cell), &observed))
+    Ok(compare(&crate::prediction::predicted_trace(cell.setup()), &observed))
 }
 
 /// The result of a cell without any run.

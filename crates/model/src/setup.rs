@@ -5,7 +5,8 @@ mod builder;
 use std::ops::Index;
 
 use super::clock::Ppm;
-use super::fault::{Fault, FaultKind, FaultList};
+use super::fault::table::Environment;
+use super::fault::{Fault, FaultKind, FaultList, Target};
 use super::node::ClientId;
 use super::outcome::Guarantee;
 use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, answer_timeout};
@@ -63,6 +64,13 @@ pub struct ClientSetup {
     pub checks_lease: bool,
     /// Which bad news stops its work.
     pub vigilance: Vigilance,
+}
+
+impl ClientSetup {
+    /// Returns whether the client judges its lease by its own clock.
+    fn reads_clock(&self) -> bool {
+        self.checks_lease || self.vigilance == Vigilance::Clock
+    }
 }
 
 /// Whether a holder renews its lease.
@@ -189,6 +197,25 @@ impl Setup {
         fault.is_possible(&self.profile(), self.clients.count)
     }
 
+    /// Returns everything that a fault of this kind can hit in the run.
+    pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
+        self.environment().targets(kind)
+    }
+
+    /// Returns the [`targets`](Self::targets) on which a search tries a fault of this kind.
+    pub fn tried_targets(&self, kind: FaultKind) -> Vec<Target> {
+        self.environment().tried_targets(kind)
+    }
+
+    fn environment(&self) -> Environment {
+        Environment {
+            profile: self.profile(),
+            clients: self.clients.count,
+            slews_clocks: self.slew.is_some(),
+            clients_read_clock: self.clients.iter().any(ClientSetup::reads_clock),
+        }
+    }
+
     /// Returns `fault`, extended to the [`Setup::restart_delay`] if it makes a server forget its keys.
     #[must_use]
     pub fn with_restart_delay(&self, fault: Fault) -> Fault {
@@ -241,7 +268,7 @@ impl Setup {
                 Renewing::Always => renewal.min(turn),
                 Renewing::UntilWrite | Renewing::Never => turn,
             };
-            let looks = client.checks_lease || client.vigilance == Vigilance::Clock;
+            let looks = client.reads_clock();
             match profile.protocol {
                 // Only the server's count matters, and it does not wait for its answer to arrive.
                 Protocol::Sessions(rules) if !looks => {

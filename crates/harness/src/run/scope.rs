@@ -3,10 +3,12 @@
 use locksim_model::{Duration, EventKind, Policy, RenewMode, Unlock, WorkloadKind};
 use locksim_params::{ClockSetting, Renewal, Resolved, TokenSource};
 
+use crate::prediction::predicted_trace;
+
 /// A setting that no real run can have, if the link has one.
 pub fn left_out(resolved: Resolved) -> Option<&'static str> {
     let params = resolved.params();
-    let skips = crate::compare::model(resolved)
+    let skips = predicted_trace(resolved.setup())
         .events
         .iter()
         .any(|it| matches!(it.kind, EventKind::Skipped { .. }));

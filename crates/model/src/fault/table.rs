@@ -4,7 +4,6 @@ use super::{Extent, Fault, Route, Start, Target};
 use crate::enumerable::enumerable;
 use crate::node::{ClientId, ServerId};
 use crate::service::{Failover, LeaseClock, Profile};
-use crate::setup::{Setup, Vigilance};
 use crate::time::Duration;
 
 enumerable! {
@@ -107,7 +106,7 @@ pub struct FaultRules {
     /// Whether a service can have it.
     applies: fn(&Profile) -> bool,
     /// Whether a search tries it on a target.
-    is_tried: fn(&Setup, Target) -> bool,
+    is_tried: fn(&Environment, Target) -> bool,
     pub(crate) timing: Timing,
 }
 
@@ -269,7 +268,7 @@ impl FaultKind {
             FaultKind::Forget => FaultRules {
                 targets: &[Service],
                 trials: &[Trial::Downtimes],
-                is_tried: |setup, _| !setup.profile().stores_locks(),
+                is_tried: |run, _| !run.profile.stores_locks(),
                 milder: Some(FaultKind::Refuse),
                 ..lasting()
             },
@@ -284,18 +283,18 @@ fn has_standby(profile: &Profile) -> bool {
 
 /// Whether a clock that is set ahead is one by which leases end. A monotonic clock cannot jump, but
 /// it can be slewed.
-fn can_end_lease_early(setup: &Setup, target: Target) -> bool {
-    let profile = setup.profile();
-    let is_set = setup.slew.is_some() || profile.lease_clock == LeaseClock::Wall;
+fn can_end_lease_early(run: &Environment, target: Target) -> bool {
+    let profile = run.profile;
+    let is_set = run.slews_clocks || profile.lease_clock == LeaseClock::Wall;
     is_set && target.client().is_some() == profile.goes_by_client_clocks()
 }
 
 /// Whether a client goes by a clock that can be set back. Most clients never look at theirs.
-fn can_mislead_client(setup: &Setup, _: Target) -> bool {
-    let profile = setup.profile();
-    let is_set = setup.slew.is_some() || profile.client_clock == LeaseClock::Wall;
-    let looks = setup.clients.iter().any(|it| it.checks_lease || it.vigilance == Vigilance::Clock);
-    profile.goes_by_client_clocks() || is_set && (looks || profile.is_timed_by_waiters())
+fn can_mislead_client(run: &Environment, _: Target) -> bool {
+    let profile = run.profile;
+    let is_set = run.slews_clocks || profile.client_clock == LeaseClock::Wall;
+    profile.goes_by_client_clocks()
+        || is_set && (run.clients_read_clock || profile.is_timed_by_waiters())
 }
 
 impl TargetKind {
@@ -377,15 +376,23 @@ impl Fault {
     }
 }
 
-impl Setup {
-    /// All that a kind of fault can hit in this run.
+/// The facts about a run that decide which faults can happen in it, and which can matter.
+pub(crate) struct Environment {
+    pub profile: Profile,
+    pub clients: u8,
+    /// Whether clocks are slewed, which also affects monotonic ones.
+    pub slews_clocks: bool,
+    /// Whether any client judges its lease by its own clock.
+    pub clients_read_clock: bool,
+}
+
+impl Environment {
     pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
         let rules = kind.rules();
-        let kinds = rules.targets.iter().filter(|_| (rules.applies)(&self.profile()));
-        kinds.flat_map(|kind| kind.all(self.clients.count(), self.servers())).collect()
+        let kinds = rules.targets.iter().filter(|_| (rules.applies)(&self.profile));
+        kinds.flat_map(|kind| kind.all(self.clients, self.profile.servers)).collect()
     }
 
-    /// Those of them on which a search tries it.
     pub fn tried_targets(&self, kind: FaultKind) -> Vec<Target> {
         let mut targets = self.targets(kind);
         targets.retain(|target| (kind.rules().is_tried)(self, *target));

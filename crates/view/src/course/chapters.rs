@@ -1,6 +1,6 @@
 //! The chapters of the lesson. Their sections of the article are in the folder `chapters`.
 
-use super::lesson::{Chapter, Stop};
+use super::chapter::{Chapter, Stop};
 
 /// How many chapters come before the summary. Each of the others is a way on from there.
 pub const NUMBERED: usize = 8;

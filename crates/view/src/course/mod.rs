@@ -3,17 +3,19 @@
 //! An [`Exercise`] is data. An answer is a link, and a [`Grading`] judges it by running it. No
 //! solution is stored, so every valid one counts.
 
+mod chapter;
 mod chapters;
 mod exercises;
 mod grading;
 mod homework;
 mod lesson;
 
+pub use chapter::{Chapter, Stop};
 pub use chapters::{CHAPTERS, NUMBERED, TAKEAWAYS};
 pub use exercises::EXERCISES;
 pub use grading::{Attack, Grade, Grading};
 pub use homework::{Submission, submissions};
-pub use lesson::{Chapter, Position, Stop};
+pub use lesson::Position;
 use locksim_model::ClientId;
 use locksim_model::search::Bounds;
 use locksim_params::{KEYS, Key, Keyword, Params, Query, Resolved, ResolvedQuery, faults, schema};

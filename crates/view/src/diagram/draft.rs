@@ -4,8 +4,19 @@ use locksim_analysis::Run;
 use locksim_model::{Budget, Recording};
 use locksim_params::Resolved;
 
-use super::scene::{Place, Runs, Scene};
+use super::scene::{Place, Runs, Scene, quick_verdict};
 use crate::text::Verdict;
+
+/// How many steps the runs of a quick scene have at most.
+const QUICK_RUNS: u64 = 30_000;
+
+impl Scene {
+    /// Returns the scene of `runs`, unless a reader would notice the wait. Then it takes a [`Draft`].
+    pub fn quick(runs: Runs, place: Place) -> Option<Scene> {
+        let mut draft = Draft::new(runs);
+        if draft.advance(QUICK_RUNS) { None } else { draft.finish(place, quick_verdict) }
+    }
+}
 
 /// A scene whose runs are under way.
 pub struct Draft {

@@ -9,16 +9,12 @@ use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
 
 use super::axis;
 use super::axis::TimeAxis;
-use super::draft::Draft;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{Form, Handle, Picture, View, draw, handles, has_same_clients};
 use crate::text::{Verdict, veiled_verdict, verdict};
 
-/// How many steps the runs of a quick scene have at most.
-const QUICK_RUNS: u64 = 30_000;
-
-/// The same for all the runs behind a quick verdict, which keep no events.
+/// How many steps all the runs behind a quick verdict take at most. They keep no events.
 const QUICK_VERDICT: u64 = 100_000;
 
 /// A run, its story and its end.
@@ -154,12 +150,6 @@ impl Scene {
         let run = runs.shown(Run::of(&runs.own));
         let verdict = full_verdict(&run);
         Scene::told(run, verdict, runs.other.as_ref().map(Run::of), place)
-    }
-
-    /// The same, unless a reader would notice the wait. Then it takes a [`Draft`].
-    pub fn quick(runs: Runs, place: Place) -> Option<Scene> {
-        let mut draft = Draft::new(runs);
-        if draft.advance(QUICK_RUNS) { None } else { draft.finish(place, quick_verdict) }
     }
 
     pub(super) fn told(run: Run, verdict: Verdict, other: Option<Run>, place: Place) -> Scene {
