@@ -1,6 +1,6 @@
 //! The page, as Leptos components.
 //!
-//! Components render the output of `text` and `picture`. They read the owners in `state` and call
+//! Components render the output of `locksim-view`. They read the owners in `state` and call
 //! `controllers`, both through `context`. The same components prerender the first screen.
 
 mod browser;

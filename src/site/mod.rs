@@ -40,7 +40,7 @@ use crate::app;
 ///
 /// # Errors
 ///
-/// If a record in `conformance` cannot be read.
+/// If a record in `crates/conformance` cannot be read.
 pub fn files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let results = serde_json::from_slice(&fs::read(root.join("crates/conformance/results.json"))?)?;
     let cases: Vec<_> =

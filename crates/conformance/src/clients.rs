@@ -1,4 +1,4 @@
-//! The record of runs with real client programs, `conformance/clients.json`, and its comparison
+//! The record of runs with real client programs, `clients.json`, and its comparison
 //! with the model.
 //!
 //! These clients are seen only from outside. The record holds what they did and no verdict, so each

@@ -1,4 +1,4 @@
-//! The record of runs on real servers, `conformance/results.json`. The harness in `conformance`
+//! The record of runs on real servers, `results.json`. The harness in `crates/harness`
 //! writes it, and the site publishes it.
 
 pub mod clients;

@@ -1,4 +1,4 @@
-//! The question that a link opens below the run. `explore` reads the details after the colon.
+//! The question that a link opens below the run. [`Details`] reads the details after the colon.
 
 use crate::{Keyword, keyword_enum};
 

@@ -32,7 +32,7 @@ pub const START: Duration = Duration::from_secs(60);
 const ATTEMPT: Duration = Duration::from_secs(2);
 
 const ONLY_CASES: &str =
-    "add the link to conformance/clients.json, and run `cargo xtask conformance clients`";
+    "add the link to crates/conformance/clients.json, and run `cargo xtask conformance clients`";
 
 /// The least jump of a clock that can be proven.
 const LEAST_JUMP: Duration = Duration::from_secs(2);

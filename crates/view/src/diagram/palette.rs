@@ -188,7 +188,7 @@ pub fn style_sheet() -> String {
     };
     let declarations: String = Ink::all().map(declaration).collect();
     format!(
-        "/* Made from src/picture/palette.rs by cargo xtask codegen */\n\
+        "/* Made from crates/view/src/diagram/palette.rs by cargo xtask codegen */\n\
          :root {{\n  color-scheme: light dark;\n{declarations}}}\n\
          :root[data-theme=\"light\"] {{ color-scheme: light; }}\n\
          :root[data-theme=\"dark\"] {{ color-scheme: dark; }}\n"
