@@ -1,7 +1,7 @@
 //! How long the limits of a lock take: `cargo bench --bench limits`.
 
 use divan::Bencher;
-use locksim_analysis::limits::Limits;
+use locksim_model::limits::Limits;
 use locksim_params::Query;
 
 fn main() {
@@ -17,6 +17,6 @@ fn main() {
     "service=redlock&work=300&renew=on",
 ])]
 fn limits(bencher: Bencher, link: &str) {
-    let params = Query::parse(link).0.params.settled();
-    bencher.bench(|| Limits::of(divan::black_box(&params)));
+    let setup = *Query::parse(link).0.run().setup();
+    bencher.bench(|| Limits::of(divan::black_box(&setup)));
 }

@@ -4,23 +4,24 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use locksim_model::{Judge, Outcome, ServiceKind, Trace, World};
-use locksim_params::{Params, ranges};
+use locksim_model::{Judge, Outcome, ServiceKind, Setup, Trace, World};
+use locksim_params::{Params, Resolved, ranges};
 
 fn main() {
     divan::main();
 }
 
 /// What a search over many runs does: nothing of a run is kept but what came of it.
-fn judge(params: Params) -> Outcome {
-    let mut world = World::new(params.setup());
+fn judge(setup: Setup) -> Outcome {
+    let mut world = World::new(setup);
     let mut judge = Judge::default();
     while world.step(&mut judge) {}
     judge.conclude(world.end())
 }
 
-fn each_run<T>(bencher: Bencher, run: impl Fn(Params) -> T + Sync) {
-    bencher.counter(ItemsCount::new(1_u32)).bench(|| run(black_box(Params::default())));
+fn each_run<T>(bencher: Bencher, run: impl Fn(Setup) -> T + Sync) {
+    let setup = *Resolved::default().setup();
+    bencher.counter(ItemsCount::new(1_u32)).bench(|| run(black_box(setup)));
 }
 
 #[divan::bench]
@@ -30,7 +31,7 @@ fn judged_without_events(bencher: Bencher) {
 
 #[divan::bench]
 fn traced(bencher: Bencher) {
-    each_run(bencher, |params| Trace::of(params.setup()));
+    each_run(bencher, Trace::of);
 }
 
 /// About the longest run that can be set up: five clients of Redlock poll seven servers as often
@@ -48,6 +49,6 @@ fn longest_judged_without_events(bencher: Bencher) {
         retry: *ranges::RETRY.start(),
         ..Params::default()
     };
-    let given = params.checked().expect("the setup is possible");
-    bencher.bench(|| judge(black_box(given)));
+    let given = params.try_resolve().expect("the setup is possible");
+    bencher.bench(|| judge(black_box(*given.setup())));
 }

@@ -9,8 +9,8 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use locksim_analysis::search::{Findings, Search};
-use locksim_params::{Bounds, Params, Query};
+use locksim_model::search::{Bounds, Search, SearchResult};
+use locksim_params::{Details, Query, Resolved};
 use model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 fn main() {
@@ -29,14 +29,14 @@ const SEARCHES: [(&str, &str); 8] = [
     ("storage=fencing", "overwritten:2:pause.delay"),
 ];
 
-fn parts((link, bounds): (&str, &str)) -> (Params, Bounds) {
+fn parts((link, bounds): (&str, &str)) -> (Resolved, Bounds) {
     let query = Query::parse(&["scenario=custom&", link].concat()).0;
-    (query.params.settled(), Bounds::read(bounds).expect("these are bounds"))
+    (*query.run(), Bounds::read(bounds).expect("these are bounds"))
 }
 
-fn search(of: (&str, &str)) -> Findings {
-    let (params, bounds) = parts(of);
-    Search::new(&params, bounds).finish()
+fn search(of: (&str, &str)) -> SearchResult {
+    let (run, bounds) = parts(of);
+    Search::within(run.search_space(bounds)).finish()
 }
 
 #[divan::bench(args = SEARCHES)]
@@ -61,10 +61,10 @@ fn states_of_stateright(bencher: Bencher, of: (&str, &str)) {
 #[divan::bench(args = GOES_WRONG)]
 fn first_counterexample(bencher: Bencher, of: (&str, &str)) {
     bencher.bench(|| {
-        let (params, bounds) = parts(black_box(of));
-        let mut search = Search::new(&params, bounds);
-        while search.findings().counterexample.is_none() && search.advance(10) {}
-        search.findings().runs
+        let (run, bounds) = parts(black_box(of));
+        let mut search = Search::within(run.search_space(bounds));
+        while search.result().counterexample.is_none() && search.advance(10) {}
+        search.result().runs
     });
 }
 
@@ -74,6 +74,6 @@ fn first_counterexample_of_stateright(bencher: Bencher, of: (&str, &str)) {
 }
 
 fn check(of: (&str, &str)) -> Checked {
-    let (params, bounds) = parts(of);
-    Schedules::new(params, bounds).check()
+    let (run, bounds) = parts(of);
+    Schedules::new(&run, bounds).check()
 }

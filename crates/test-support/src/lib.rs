@@ -8,11 +8,12 @@ pub mod sweep;
 
 use std::sync::LazyLock;
 
+use locksim_model::search::{Bounds, Search};
 use locksim_model::{
-    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, ServiceKind, Span, SpanKind, Time,
-    Token, Trace, Write,
+    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Profile, Service, ServiceKind, Span,
+    SpanKind, Time, Token, Trace, Write,
 };
-use locksim_params::{Bounds, Params, Query};
+use locksim_params::{Details, Params, Query, Resolved, ResolvedQuery};
 pub use random::{
     any_setups, custom_setups, long_setups, mixed_setups, sample, setups, small_setups_with,
     workload_setups,
@@ -26,10 +27,22 @@ pub const B: ClientId = ClientId::B;
 /// A trace, and the parameters that made it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Played {
-    /// The validated parameters.
-    pub params: Params,
+    /// The validated parameters and their setup.
+    pub resolved: Resolved,
     /// The events and the outcome.
     pub trace: Trace,
+}
+
+impl Played {
+    /// Simulates a run.
+    pub fn of(resolved: &Resolved) -> Played {
+        Played { resolved: *resolved, trace: Trace::of(*resolved.setup()) }
+    }
+
+    /// Returns the validated value of every URL key.
+    pub fn params(&self) -> &Params {
+        self.resolved.params()
+    }
 }
 
 impl std::ops::Deref for Played {
@@ -42,8 +55,7 @@ impl std::ops::Deref for Played {
 
 /// Runs what the test describes.
 pub fn run(params: Params) -> Played {
-    let params = params.checked().expect("the test's parameters are possible");
-    Played { params, trace: Trace::of(params.setup()) }
+    Played::of(&params.try_resolve().expect("the test's parameters are possible"))
 }
 
 /// Runs what a link says.
@@ -52,10 +64,15 @@ pub fn linked(link: &str) -> Played {
 }
 
 /// Parses a query string that must not produce any notice.
-pub fn query(link: &str) -> Query {
+pub fn query(link: &str) -> ResolvedQuery {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
     query
+}
+
+/// Returns the run of a query string that must not produce any notice.
+pub fn resolved(link: &str) -> Resolved {
+    *query(link).run()
 }
 
 /// The link of a setup.
@@ -63,15 +80,14 @@ pub fn link(params: &Params) -> String {
     Query::from(*params).print()
 }
 
-fn services_that(are: fn(&Params) -> bool) -> Vec<ServiceKind> {
-    let are = |service: &ServiceKind| are(&Params { service: *service, ..Params::default() });
+fn services_that(are: fn(&Profile) -> bool) -> Vec<ServiceKind> {
+    let are = |service: &ServiceKind| are(&Service::new(*service, seconds(5)).profile());
     ServiceKind::ALL.iter().copied().filter(are).collect()
 }
 
 /// The services that hand out fencing tokens.
 pub fn with_tokens() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> =
-        LazyLock::new(|| services_that(|it| it.profile().has_tokens));
+    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(|it| it.has_tokens));
     &FOUND
 }
 
@@ -90,8 +106,7 @@ pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
 
 /// The services whose clients hold the lock under a random value.
 pub fn with_values() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> =
-        LazyLock::new(|| services_that(|it| it.profile().has_values));
+    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(|it| it.has_values));
     &FOUND
 }
 
@@ -170,6 +185,11 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
         };
         spans[..index].iter().find(meets).map(|other| (*one, *other))
     })
+}
+
+/// Returns the search that the page and the command line start for a run.
+pub fn start_search(run: &Resolved, bounds: Bounds) -> Search {
+    Search::within(run.search_space(bounds))
 }
 
 /// Parses search bounds that must be valid.

@@ -175,7 +175,7 @@ prop_compose! {
         storage in choice(policies(WorkloadKind::Update)),
         faults in fault_lists(),
     ) -> Params {
-        Params { service, scenario, storage, faults, ..numbers }.settled()
+        *Params { service, scenario, storage, faults, ..numbers }.resolve().params()
     }
 }
 
@@ -195,7 +195,7 @@ prop_compose! {
         lockdelay in prop_oneof![2 => Just(0_u64), 1 => 1..12_u64],
         seed in any::<u32>(),
     ) -> Params {
-        Params {
+        *Params {
             service,
             scenario: Scenario::Custom,
             storage,
@@ -208,7 +208,7 @@ prop_compose! {
             lockdelay: Some(Duration::from_secs(lockdelay)),
             seed,
             ..options
-        }.settled()
+        }.resolve().params()
     }
 }
 
@@ -266,7 +266,7 @@ pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Pa
         let mut query = Query::default();
         keys().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
         let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
-        Params { scenario, ..query.params }.settled()
+        *Params { scenario, ..query.params }.resolve().params()
     })
 }
 
@@ -292,7 +292,7 @@ prop_compose! {
         for (key, _) in keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
             (key.set)(&mut query, key.default());
         }
-        query.params.settled()
+        *query.params.resolve().params()
     }
 }
 
@@ -305,7 +305,7 @@ prop_compose! {
         work in mostly(Params::default().work, ranges::WORK),
         every in lengths(ranges::EVERY),
     ) -> Params {
-        Params { lease, pause, work, every, ..params }.settled()
+        *Params { lease, pause, work, every, ..params }.resolve().params()
     }
 }
 
@@ -326,13 +326,13 @@ prop_compose! {
     ) -> Params {
         let Params { scenario, faults, pause, down, work, every, clients, seed, shutdown, .. } = other;
         let own = library.params();
-        Params {
+        *Params {
             workload: if keeps_workload { own.workload } else { other.workload },
             renew: if renews { Renewal::On } else { own.renew },
             lease: own.lease.min(Duration::from_secs(if own.deadline.is_some() { 30 } else { 6 })),
             scenario, faults, pause, down, work, every, clients, seed, shutdown,
             ..own
-        }.settled()
+        }.resolve().params()
     }
 }
 

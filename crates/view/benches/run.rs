@@ -5,7 +5,7 @@ use std::hint::black_box;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_analysis::Run;
-use locksim_params::{Params, Query};
+use locksim_params::{Query, Resolved};
 use locksim_view::diagram::{Scene, Theme, file};
 
 /// The width of the picture, in pixels.
@@ -17,7 +17,8 @@ fn main() {
 
 #[divan::bench]
 fn traced_and_told(bencher: Bencher) {
-    let narrate = || locksim_view::text::log(&Run::of(black_box(Params::default())));
+    let run = Resolved::default();
+    let narrate = || locksim_view::text::log(&Run::of(black_box(&run)));
     bencher.counter(ItemsCount::new(1_u32)).bench(narrate);
 }
 
@@ -31,7 +32,7 @@ const DRAWN: [&str; 4] = [
 ];
 
 fn scene(link: &str) -> Scene {
-    Scene::new(Query::parse(link).0.params.settled())
+    Scene::new(*Query::parse(link).0.run())
 }
 
 /// The picture as the page lays it out, without painting it.

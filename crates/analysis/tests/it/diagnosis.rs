@@ -8,16 +8,16 @@ use locksim_test_support::{Played, any_setups, link, linked, run, sample, sweep}
 
 fn causes(link: &str) -> Vec<String> {
     let trace = linked(link);
-    diagnose(&trace.params, &trace)
+    diagnose(&trace.resolved, &trace)
         .causes()
         .iter()
-        .map(|cause| cause.print(&trace.params))
+        .map(|cause| cause.print(&trace.resolved))
         .collect()
 }
 
 #[test]
 fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes() {
-    for Played { params, trace } in sample(any_setups()).take(sweep::inputs(1_000)).map(run) {
+    for Played { resolved, trace } in sample(any_setups()).take(sweep::inputs(1_000)).map(run) {
         let Trace { events, outcome, .. } = trace;
         let got = |client| outcome.waits.iter().any(|(who, _)| *who == client);
         let died = |client| {
@@ -27,11 +27,11 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
             })
         };
         // A standby, and a client that skips a job, need no turn.
-        if params.workload == WorkloadKind::Update
-            && params.setup().client_ids().any(|client| !got(client) && !died(client))
+        if resolved.setup().workload.kind() == WorkloadKind::Update
+            && resolved.setup().client_ids().any(|client| !got(client) && !died(client))
             || outcome.accepted == 0
         {
-            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", link(&params));
+            assert!(outcome.class() <= OutcomeClass::Incomplete, "{}", resolved.print());
         }
     }
 }
@@ -39,9 +39,10 @@ fn no_run_is_safe_in_which_somebody_alive_never_gets_the_lock_or_nobody_writes()
 #[test]
 fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
     for params in sample(any_setups()).take(sweep::inputs(3_000)) {
-        let (diagnosis, link) = (diagnose(&params, &run(params)), link(&params));
+        let Played { resolved, trace } = run(params);
+        let (diagnosis, link) = (diagnose(&resolved, &trace), resolved.print());
         let stays = |harm: Property, causes: &[_]| {
-            harm.is_in(&Outcome::of(without(&params, causes).setup()))
+            harm.is_in(&Outcome::of(*without(&resolved, causes).setup()))
         };
         for finding in &diagnosis.findings {
             assert!(!stays(finding.harm, &finding.causes), "{link}");
@@ -61,7 +62,7 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
             assert!(stays(worst.harm, &fewer), "{link}");
         }
         if worst.causes.len() > 1 {
-            assert!(suspects(&params).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
+            assert!(suspects(&resolved).into_iter().all(|one| stays(worst.harm, &[one])), "{link}");
         }
     }
 }
@@ -69,7 +70,7 @@ fn without_its_causes_a_harm_is_gone_and_no_fewer_will_do() {
 #[test]
 fn a_check_that_is_said_to_rule_a_loss_out_does_so() {
     for params in sample(any_setups()).take(sweep::inputs(10_000)) {
-        let outcome = Outcome::of(params.setup());
+        let outcome = Outcome::of(*params.resolve().setup());
         assert!(!outcome.is_guarded || outcome.class() >= OutcomeClass::Stuck, "{}", link(&params));
     }
 }
@@ -97,10 +98,10 @@ fn each_harm_has_causes_of_its_own() {
 #[test]
 fn without_all_suspects_every_usual_run_is_safe() {
     for &service in ServiceKind::ALL {
-        let params =
-            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).params;
+        let resolved =
+            linked(&format!("service={}&work=20&latency=300&clients=4", service.word())).resolved;
         assert_eq!(
-            Outcome::of(without(&params, &suspects(&params)).setup()).class(),
+            Outcome::of(*without(&resolved, &suspects(&resolved)).setup()).class(),
             OutcomeClass::Safe
         );
     }

@@ -2,16 +2,11 @@
 
 use locksim_analysis::editor::{FaultTimes, Word, next_fault, reworded, sentence};
 use locksim_model::{ClientId, Node, ServerId, Time};
-use locksim_params::{Params, Query, faults};
+use locksim_params::{Resolved, faults};
 use locksim_test_support::query;
 
 fn times(link: &str) -> FaultTimes {
-    FaultTimes::of(query(link).params.settled())
-}
-
-/// The link of a run, as the page would print it.
-fn link(params: Params) -> String {
-    Query::from(params).print()
+    FaultTimes::of(query(link).run())
 }
 
 #[test]
@@ -19,7 +14,7 @@ fn a_fault_that_does_not_come_to_pass_never_begins_and_can_be_taken_away() {
     let times = times("scenario=custom&faults=crash:A:0.1,pause:A:write:8");
     let begins: Vec<bool> = times.begun().map(|(_, begins)| begins.is_some()).collect();
     assert_eq!(begins, [true, false]);
-    assert_eq!(link(times.without(1)), "scenario=custom&faults=crash:A:0.1");
+    assert_eq!(times.without(1).print(), "scenario=custom&faults=crash:A:0.1");
 }
 
 #[test]
@@ -29,8 +24,8 @@ fn nothing_is_added_to_a_full_list() {
     assert_eq!(times.with(next_fault(&times)), None);
 }
 
-fn list(params: &Params) -> String {
-    faults::print(&params.faults)
+fn list(run: &Resolved) -> String {
+    faults::print(&run.setup().faults)
 }
 
 #[test]
@@ -53,9 +48,9 @@ fn a_fault_that_never_begins_can_be_moved_to_a_time_at_which_it_does() {
 fn the_button_for_one_more_fault_never_adds_the_same_one_twice() {
     let mut times = times("scenario=normal");
     for _ in 0..3 {
-        let params = times.with(next_fault(&times)).expect("there is room");
-        times = FaultTimes::of(params.checked().expect("a run"));
+        let run = times.with(next_fault(&times)).expect("there is room");
+        times = FaultTimes::of(&run.params().try_resolve().expect("a run"));
     }
-    let faults = faults::print(&times.params().as_custom().faults);
+    let faults = faults::print(&times.run().setup().faults);
     assert_eq!(faults, "pause:A:0.3:8,pause:B:6:4,pause:B:7:4");
 }

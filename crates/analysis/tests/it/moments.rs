@@ -8,7 +8,7 @@ use locksim_model::{Ended, EventKind, FaultKind, ServiceKind};
 use locksim_params::{Keyword, Query, faults};
 
 fn run(link: &str) -> Run {
-    Run::of(Query::parse(link).0.params)
+    Run::of(Query::parse(link).0.run())
 }
 
 /// The example of a kind of fault, with each service.

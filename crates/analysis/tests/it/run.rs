@@ -12,7 +12,7 @@ fn a_job_hears_of_a_refusal_at_once_and_of_a_hang_only_at_its_timeout() {
             let link = format!(
                 "service={service}&workload=cron&latency=5&scenario=custom&faults={kind}:service:0:30"
             );
-            Run::of(linked(&link).params).client(A).skipped.expect("A skips the first job")
+            Run::of(&linked(&link).resolved).client(A).skipped.expect("A skips the first job")
         };
         assert!(skipped("refuse") == at(10) && skipped("outage") >= at(50), "{service}");
     }

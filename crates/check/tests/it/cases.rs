@@ -1,9 +1,9 @@
 //! Problems that engineers have, and what the check has to say to them.
 
-use locksim_analysis::limits::NoLimit;
 use locksim_check::adviser::{Need, Reason, Risk, Verdict, advise, settings_for, tradeoffs};
 use locksim_check::text::Answer;
-use locksim_model::{Duration, OutcomeClass, Policy};
+use locksim_model::limits::NoLimit;
+use locksim_model::{Duration, Outcome, OutcomeClass, Policy, Setup, Trace};
 use locksim_params::{Params, Query, Renewal};
 use locksim_test_support::{linked, millis, run, seconds};
 
@@ -21,7 +21,7 @@ fn changes(link: &str) -> String {
 }
 
 fn reached(link: &str, need: Need) -> Duration {
-    advice(link).row(need).and_then(|it| it.proposed?.limit.length.ok()).expect(link)
+    advice(link).row(need).and_then(|it| it.proposed?.limit.duration.ok()).expect(link)
 }
 
 fn assert_says(link: &str, parts: &[&str]) {
@@ -36,7 +36,7 @@ fn assert_says(link: &str, parts: &[&str]) {
 fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_watchdog() {
     let link = "library=redisson&renew=off&lease=10&work=25&guards=effect";
     assert_eq!(changes(link), "storage=idempotent&lease=30&renew=on");
-    let trial = run(advice(link).trial);
+    let trial = Trace::of(*advice(link).trial.setup());
     assert!(trial.setup.faults.is_empty() && trial.outcome.lost_updates > 0);
     assert_says(
         link,
@@ -109,7 +109,7 @@ fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_han
     assert_eq!(changes(link), "lease=190&deadline=180");
     assert_says(link, &["Each rollout costs that wait too, unless you set ReleaseOnCancel"]);
     assert!((seconds(190)..seconds(200)).contains(&reached(link, Need::Wait)));
-    let lock = proposed(link);
+    let lock = *proposed(link).params();
     for (seed, form) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
         let Params { scenario, faults, .. } = Query::parse(&format!(
             "scenario=custom&faults={form}:service:{}ms:90",
@@ -141,9 +141,10 @@ fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
 fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
     let advice = advice("library=client-go&lease=60&deadline=55&interval=10&guards=work");
     assert_eq!((advice.verdict(), advice.reason), (Verdict::Change, Reason::Fails(Need::Cut)));
-    let overlap = |params| run(params).outcome.work_overlap;
+    let overlap = |setup: &Setup| Outcome::of(*setup).work_overlap;
     assert!(
-        !overlap(advice.trial).is_zero() && advice.retrial.is_some_and(|it| overlap(it).is_zero())
+        !overlap(advice.trial.setup()).is_zero()
+            && advice.retrial.is_some_and(|it| overlap(it.setup()).is_zero())
     );
 }
 
@@ -166,7 +167,7 @@ fn patroni_takes_the_room_that_the_wait_leaves_and_says_so_and_names_failsafe_mo
 
 #[test]
 fn data_in_the_database_of_the_lock_needs_no_lock() {
-    assert_eq!(proposed("service=postgres&work=1").storage, Policy::Transaction);
+    assert_eq!(proposed("service=postgres&work=1").params().storage, Policy::Transaction);
     assert_says("service=postgres&work=1", &["you need no lock", "one UPDATE", "FOR UPDATE"]);
 }
 
@@ -181,9 +182,11 @@ fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
     ] {
         let advice = advice(link);
         assert_eq!((advice.reason, changes(link).as_str()), (Reason::Unguarded, change), "{link}");
-        assert!(run(advice.trial).outcome.class() <= OutcomeClass::Duplicated, "{link}");
+        assert!(Outcome::of(*advice.trial.setup()).class() <= OutcomeClass::Duplicated, "{link}");
         assert!(
-            advice.retrial.is_some_and(|it| run(it).outcome.class() > OutcomeClass::Duplicated),
+            advice
+                .retrial
+                .is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
             "{link}"
         );
     }
@@ -212,7 +215,10 @@ fn a_leader_whose_library_warns_it_much_too_late_has_to_stop_by_its_own_clock() 
         );
     }
     // That would stop it in any outage.
-    assert!(proposed("service=zookeeper&workload=leader&outage=20").deadline >= Some(seconds(20)));
+    assert!(
+        proposed("service=zookeeper&workload=leader&outage=20").setup().deadline
+            >= Some(seconds(20))
+    );
 }
 
 #[test]
@@ -224,7 +230,7 @@ fn the_proposal_lets_a_leader_that_is_cut_off_stop_before_the_next_one_leads() {
         "shutdown=release&lease=137&deadline=107&interval=26",
         "deadline=14&interval=5",
     ] {
-        let lock = proposed(&format!("library=client-go&{link}"));
+        let lock = *proposed(&format!("library=client-go&{link}")).params();
         let after_renewal = lock.interval.unwrap_or_default() + millis(200);
         let Params { scenario, faults, .. } =
             Query::parse(&format!("scenario=custom&faults=cut:A-service:{after_renewal}")).0.params;
@@ -244,17 +250,17 @@ fn a_waiter_gets_enough_tries_for_all_that_are_before_it() {
         "library=redsync&work=7&clients=4",
         "library=redsync&work=1h",
     ] {
-        assert_eq!(run(proposed(link)).outcome.class(), OutcomeClass::Safe, "{link}");
+        assert_eq!(Outcome::of(*proposed(link).setup()).class(), OutcomeClass::Safe, "{link}");
     }
 }
 
 #[test]
 fn renewal_is_proposed_where_the_documentation_prefers_it_or_the_wait_demands_it() {
-    assert_eq!(proposed("library=redis-py&work=10m").renewal(), Renewal::Off);
+    assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), Renewal::Off);
     // node-redlock prefers it too, but renews too late for any freeze.
-    assert_eq!(proposed("library=node-redlock&work=20&freeze=0").renewal(), Renewal::On);
-    assert!(proposed("library=node-redlock&work=20").lease >= seconds(38));
-    assert_eq!(proposed("library=redis-py&work=10m&wait=30").renewal(), Renewal::On);
+    assert_eq!(proposed("library=node-redlock&work=20&freeze=0").params().renewal(), Renewal::On);
+    assert!(proposed("library=node-redlock&work=20").setup().granted_lease() >= seconds(38));
+    assert_eq!(proposed("library=redis-py&work=10m&wait=30").params().renewal(), Renewal::On);
 }
 
 #[test]
@@ -264,7 +270,7 @@ fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
         "library=redis-py&workload=cron&work=1&skew=20",
         "library=shedlock&every=60&hold=5m&work=1",
     ] {
-        let lock = proposed(link);
+        let lock = *proposed(link).params();
         assert!(
             seconds(10) <= lock.hold && lock.hold <= lock.lease && lock.hold < lock.every,
             "{link}"
@@ -282,7 +288,10 @@ fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
 fn settings_with_too_many_renewals_to_try_are_not_said_to_hold() {
     let advice = advice("service=kubernetes&lease=48h&interval=0.1&guards=work");
     assert_ne!(advice.verdict(), Verdict::Keep);
-    assert_eq!(advice.row(Need::Freeze).map(|it| it.now.limit.length), Some(Err(NoLimit::Unknown)));
+    assert_eq!(
+        advice.row(Need::Freeze).map(|it| it.now.limit.duration),
+        Some(Err(NoLimit::Unknown))
+    );
 }
 
 #[test]
@@ -295,7 +304,7 @@ fn the_button_below_a_run_has_the_numbers_of_the_check() {
         let timing = |it: Params| (it.lease, it.deadline, it.hold, it.once);
         assert_eq!(
             crate::remedies::remedy(link).map(timing),
-            Some(timing(proposed(check))),
+            Some(timing(*proposed(check).params())),
             "{link}"
         );
     }
@@ -314,7 +323,7 @@ fn the_settings_for_a_run_that_goes_wrong_mend_it() {
         let before = linked(link);
         assert!(before.outcome.class() < OutcomeClass::Protected, "{link}");
         assert_eq!(
-            run(settings_for(&before.params).expect(link)).outcome.class(),
+            Outcome::of(*settings_for(&before.resolved).expect(link).setup()).class(),
             OutcomeClass::Safe,
             "{link}"
         );
@@ -379,12 +388,12 @@ fn an_outage_can_find_a_third_of_the_session_used_up_by_a_wait() {
         .row(Need::Outage)
         .expect("it counts")
         .now;
-    assert!(!limit.is_met && limit.limit.length.is_ok_and(|it| it < seconds(40)));
+    assert!(!limit.is_met && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
 }
 
 #[test]
 fn a_waiter_with_the_proposed_tries_outlasts_a_crash_and_an_outage_that_swallows_the_release() {
-    let lock = proposed("library=redsync&lease=100&work=10&outage=5&guards=work");
+    let lock = *proposed("library=redsync&lease=100&work=10&outage=5&guards=work").params();
     for fault in ["crash:A:9", "refuse:service:9:5"] {
         let Params { scenario, faults, .. } =
             Query::parse(&format!("scenario=custom&faults={fault}")).0.params;

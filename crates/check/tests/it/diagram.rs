@@ -13,7 +13,8 @@ fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_on
     let mut flaws = Vec::new();
     for advice in ADVICE.iter() {
         let runs: Vec<Run> =
-            [advice.trial].into_iter().chain(advice.retrial).map(Run::of).collect();
+            advice.trial.linked().into_iter().chain(&advice.retrial).map(Run::of).collect();
+        assert!(advice.trial.linked().is_some(), "{}", advice.query.print());
         let guards = advice.query.guards();
         for picture in
             [288.0, 336.0, 700.0].into_iter().flat_map(|width| figures(&runs, guards, width))

@@ -12,9 +12,9 @@ use locksim_test_support::{
 
 /// The settings after the next button.
 fn remedy(trace: &Played) -> Params {
-    match next_step(&Run::of(trace.params)) {
-        NextStep::Remedy(_, _, params) => params,
-        other => panic!("{}: {other:?}", link(&trace.params)),
+    match next_step(&Run::of(&trace.resolved)) {
+        NextStep::Remedy(_, _, run) => *run.params(),
+        other => panic!("{}: {other:?}", link(trace.params())),
     }
 }
 
@@ -101,13 +101,13 @@ fn a_leader_that_steps_down_in_an_outage_gets_a_longer_deadline() {
             "workload=leader&lease=30&interval=10&deadline={deadline}&scenario=custom&faults=outage:service:8:7"
         ))
     };
-    assert_eq!(remedy(&with(2)), with(11).params);
+    assert_eq!(remedy(&with(2)), *with(11).params());
 }
 
 #[test]
 fn the_remedy_for_an_early_unlock_changes_nothing_else() {
     let link = "lease=30&scenario=custom&faults=delay:A-storage:write:1";
-    assert_eq!(remedy(&linked(&format!("{link}&unlock=early"))), linked(link).params);
+    assert_eq!(remedy(&linked(&format!("{link}&unlock=early"))), *linked(link).params());
 }
 
 #[test]
@@ -121,12 +121,12 @@ fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
             let mut picker = Picker::default();
             let chosen = picker.pick(&first, Pick::Workload(workload));
             let trace = run(picker.pick(&chosen, Pick::Scenario(scenario)));
-            assert_ne!(trace.outcome.ending, Ending::CutShort, "{}", link(&trace.params));
+            assert_ne!(trace.outcome.ending, Ending::CutShort, "{}", link(trace.params()));
             let is_inevitable = |it: &Outcome| it.class() == Interrupted && it.missed == 1;
             if trace.outcome.class().is_harmful() && !is_inevitable(&trace.outcome) {
                 remedy(&trace);
             }
-            assert_eq!(picker.pick(&trace.params, Pick::Workload(WorkloadKind::Update)), first);
+            assert_eq!(picker.pick(trace.params(), Pick::Workload(WorkloadKind::Update)), first);
         }
     }
 }

@@ -50,7 +50,7 @@ fn every_setting_that_makes_a_difference_has_a_field() {
         let (usual, own) =
             (query(check.print().split('&').next().expect("a lock")), Query::from(check.lock));
         let is_set = |key: &&&Key| {
-            (key.get)(&own) != (key.get)(&usual.lock.into()) && (key.matters)(&check.run())
+            (key.get)(&own) != (key.get)(&usual.lock.into()) && (key.matters)(check.run().params())
         };
         // A storage plays no part if the lock guards only work.
         let mut keys = KEYS.iter().filter(is_set).filter(|key| key.name != "storage");

@@ -16,11 +16,12 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
     let strategy = mixed_setups();
     let mut saved = 0;
     for _ in 0..sweep::inputs(2_000) {
-        let run = Run::of(strategy.new_tree(&mut runner).expect("there is a setup").current());
-        if let NextStep::Remedy(benefit, _, params) = next_step(&run) {
-            let cured = Run::of(params.checked().expect("it can be run"));
+        let run =
+            Run::of(&strategy.new_tree(&mut runner).expect("there is a setup").current().resolve());
+        if let NextStep::Remedy(benefit, _, remedy) = next_step(&run) {
+            let cured = Run::of(&remedy.params().try_resolve().expect("it can be run"));
             let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
-            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(&run.params));
+            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(run.params()));
             assert!(
                 match benefit {
                     Benefit::WaitLess =>
@@ -28,7 +29,7 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
                     _ => after.class() > before.class() || after.missed < before.missed,
                 },
                 "{}",
-                link(&run.params)
+                link(run.params())
             );
             saved += 1;
         }
@@ -38,22 +39,25 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
 
 #[test]
 fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
-    for run in sample(any_setups()).take(sweep::inputs(300)).map(Run::of) {
-        let sent = FollowUp::of(&Run::of(Query::parse(&link(&run.params)).0.params));
+    for run in
+        sample(any_setups()).take(sweep::inputs(300)).map(|params| Run::of(&params.resolve()))
+    {
+        let sent = FollowUp::of(&Run::of(Query::parse(&link(run.params())).0.run()));
         let json = serde_json::to_string(&sent).expect("it can be written");
         assert_eq!(serde_json::from_str::<FollowUp>(&json).expect("it can be read"), sent);
         if let (NextStep::Remedy(_, _, tried), Action::Show(shown)) = (next_step(&run), sent.action)
         {
-            let shown = Run::of(Query::parse(&shown).0.params);
-            assert!(shown.trace.events == Run::of(tried).trace.events, "{}", link(&run.params));
+            let shown = Run::of(Query::parse(&shown).0.run());
+            assert!(shown.trace.events == Run::of(&tried).trace.events, "{}", link(run.params()));
         }
     }
 }
 
 #[test]
 fn fencing_is_recommended_exactly_where_it_would_have_helped() {
-    let advised =
-        |query| button(&next_step(&Run::of(linked(query).params))).how == "turn on fencing tokens";
+    let advised = |query| {
+        button(&next_step(&Run::of(&linked(query).resolved))).how == "turn on fencing tokens"
+    };
     for query in ["", "scenario=overrun&renew=off", "scenario=delay", "service=zookeeper&pause=20"]
     {
         assert!(advised(query), "{query}");
@@ -74,7 +78,7 @@ fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
         "renew=off&work=300&lease=0.5&clients=5",
     ] {
         assert_ne!(
-            button(&next_step(&Run::of(linked(query).params))).how,
+            button(&next_step(&Run::of(&linked(query).resolved))).how,
             "turn on fencing tokens",
             "{query}"
         );
@@ -105,8 +109,8 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
         ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
     ] {
         let trace = linked(link);
-        let how = button(&next_step(&Run::of(trace.params))).how;
-        let verdict = Scene::new(trace.params).verdict;
+        let how = button(&next_step(&Run::of(&trace.resolved))).how;
+        let verdict = Scene::new(trace.resolved).verdict;
         let said = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
         let all = format!("{} {said} {how}", trace.outcome.class().word());
         assert!(all.contains(words), "{link}: {all}");

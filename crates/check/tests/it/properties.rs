@@ -2,18 +2,18 @@
 
 use std::sync::LazyLock;
 
-use locksim_analysis::limits::covers;
-use locksim_analysis::search::{Search, SearchAnswer};
 use locksim_check::adviser::{Advice, Need, Reason, Verdict, advise};
 use locksim_check::query::{CheckQuery, Length};
 use locksim_check::text::Answer;
 use locksim_check::text::form::Input;
+use locksim_model::limits::covers;
+use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageForm, Outcome, Policy, Property,
     Start, Time, Trace, WorkloadKind,
 };
-use locksim_params::{Bounds, Kinds, Params, Pool, Query, parse_seconds};
-use locksim_test_support::{B, run, seconds, sweep};
+use locksim_params::{Params, Pool, Query, parse_seconds};
+use locksim_test_support::{B, run, seconds, start_search, sweep};
 use locksim_view::Resource;
 
 use crate::support::checks;
@@ -81,7 +81,7 @@ fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
 /// limits. Each fault is injected at several points while the first client holds the lock.
 fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let required = |length| query.length(length).filter(|it| !it.is_zero());
-    let mut protected = query.run().as_custom();
+    let mut protected = *query.run().to_custom().params();
     if let Some(skew) = required(Length::Skew) {
         protected.starts = protected.starts.with(B, skew);
     }
@@ -95,11 +95,12 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let mut results = vec![("work and skew", is_safe(&baseline.outcome))];
     let (holder, acquired) =
         acquisition(&baseline, Time::ZERO).expect("a client acquires the lock");
-    let lease = lock.profile().finite_lease();
-    let tenure = if lock.workload == WorkloadKind::Leader { lease } else { lock.work };
+    let setup = &baseline.setup;
+    let (lease, workload) = (setup.profile().finite_lease(), setup.workload.kind());
+    let tenure = if workload == WorkloadKind::Leader { lease } else { setup.clients[holder].work };
     for at in [1, 3, 5].map(|sixths| acquired + tenure * sixths / 6) {
         let inject = |params: Params, fault: Fault| {
-            Trace::of(Params { faults: [fault.starting(Start::At(at))].into(), ..params }.setup())
+            Trace::of(params.resolve().setup().with_faults([fault.starting(Start::At(at))]))
         };
         if let Some(pause) = required(Length::Freeze) {
             results.push(("pause", is_safe(&inject(lock, Fault::pause(holder, pause)).outcome)));
@@ -117,7 +118,7 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
         let outcome = || inject(protected, Fault::pause(holder, lease * 3)).outcome;
         let is_protected = match query.guards() {
             Resource::Work => true,
-            Resource::Effect if lock.workload.is_scheduled() => outcome().duplicates == 0,
+            Resource::Effect if workload.is_scheduled() => outcome().duplicates == 0,
             Resource::Data if protected.storage == Policy::Idempotent => outcome().duplicates == 0,
             Resource::Data | Resource::Effect => outcome().lost_updates == 0,
         };
@@ -131,7 +132,8 @@ fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
     assert_all(proposals(), |advice, proposed| {
         let mut findings =
             advice.needs.iter().map(|it| it.proposed).chain(advice.guard.map(|it| it.proposed));
-        proposed.run().broken_rule().is_none() && findings.all(|it| it.is_some_and(|it| it.is_met))
+        proposed.run().params().broken_rule().is_none()
+            && findings.all(|it| it.is_some_and(|it| it.is_met))
     });
     let violations: Vec<_> = proposals()
         .map(|(_, it)| (it.print(), violated_requirements(&it)))
@@ -154,7 +156,7 @@ fn the_listed_changes_are_all_changes_and_the_headline_fits_the_verdict() {
 #[test]
 fn no_lease_is_shortened_unless_the_wait_demands_it() {
     let shortened = proposals().filter(|(advice, it)| {
-        it.lock.lease < advice.query.lock.lease && it.lock.profile().has_lease()
+        it.lock.lease < advice.query.lock.lease && it.run().setup().profile().has_lease()
     });
     assert_all(shortened, |advice, _| {
         let patient = CheckQuery {
@@ -169,9 +171,9 @@ fn no_lease_is_shortened_unless_the_wait_demands_it() {
 #[test]
 fn work_that_outlasts_a_lease_without_renewal_always_fails() {
     let outlasts = |it: &&Advice| {
-        let lock = it.query.run();
+        let lock = *it.query.run().setup();
         !lock.has_renewals()
-            && lock.work
+            && lock.longest_work()
                 > lock.profile().granted_lease
                     * if lock.profile().lock_delay().is_zero() { 1 } else { 2 }
     };
@@ -246,13 +248,16 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
         let listed =
             advice.needs.iter().filter(|it| it.need != Need::Outage || it.now.demanded.is_some());
         let is_in_table =
-            listed.filter_map(|row| Some((row, row.proposed?.limit))).all(|(row, limit)| {
-                let Some(exact) = limit.length.ok().filter(|it| !it.is_zero()) else { return true };
+            listed.filter_map(|row| Some((row, row.proposed?))).all(|(row, finding)| {
+                let (limit, link) = (finding.limit, finding.witness().map(|it| it.print()));
+                let Some(exact) = limit.duration.ok().filter(|it| !it.is_zero()) else {
+                    return true;
+                };
                 let cells = answer
                     .rows
                     .iter()
                     .filter_map(|it| it.cells.last())
-                    .filter(|it| it.run == Query::from(limit.witness).print());
+                    .filter(|it| link.is_some() && it.run == link);
                 cells.filter_map(|it| parse_seconds(&it.text)).any(|shown| {
                     let (low, high) =
                         if row.need.is_harm() { (exact, shown) } else { (shown, exact) };
@@ -273,14 +278,14 @@ fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
             matches!(need, Need::Outage | Need::Wait | Need::Cut | Need::Tries)
         }),
         |advice, need| {
-            let (answer, limit) =
-                (Answer::of(advice), advice.row(need).expect("it fails").now.limit);
+            let (answer, finding) = (Answer::of(advice), advice.row(need).expect("it fails").now);
+            let (limit, link) = (finding.limit, finding.witness().map(|it| it.print()));
             let mut cells = answer
                 .rows
                 .iter()
                 .map(|it| &it.cells[0])
-                .filter(|it| it.run == Query::from(limit.witness).print());
-            limit.length.is_err()
+                .filter(|it| link.is_some() && it.run == link);
+            limit.duration.is_err()
                 || cells.any(|it| {
                     [&answer.headline, &answer.why].iter().any(|text| text.contains(&it.text))
                 })
@@ -295,7 +300,7 @@ fn the_proposed_picture_has_the_same_fault_and_no_harm() {
         .filter(|it| matches!(it.reason, Reason::Fails(_)))
         .filter_map(|it| Some((it, it.retrial?)));
     assert_all(changed, |advice, retrial| {
-        let outcome = &run(retrial).outcome;
+        let outcome = Outcome::of(*retrial.setup());
         // A leader that is cut off has to step down.
         let stays = outcome.stepdowns == 0 || advice.reason == Reason::Fails(Need::Cut);
         retrial.setup().faults == advice.trial.setup().faults
@@ -307,12 +312,13 @@ fn the_proposed_picture_has_the_same_fault_and_no_harm() {
 #[test]
 fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived() {
     let is_short = |it: &CheckQuery| {
-        it.lock.profile().finite_lease() <= seconds(45) && it.run().work <= seconds(13)
+        it.run().setup().profile().finite_lease() <= seconds(45)
+            && it.run().setup().longest_work() <= seconds(13)
     };
     let searched = std::cell::Cell::new(0);
     assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
         // Without the check at the storage, a lost lock shows. A transaction is also the lock's own connection.
-        let lock = Params { storage: Policy::Any, pool: Pool::Session, ..proposed.run() };
+        let lock = Params { storage: Policy::Any, pool: Pool::Session, ..*proposed.run().params() };
         let starts =
             proposed.length(Length::Skew).map_or(lock.starts, |skew| lock.starts.with(B, skew));
         [
@@ -321,15 +327,20 @@ fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived
         ]
         .into_iter()
         .all(|(need, kinds)| {
-            let limit =
-                advice.row(need).and_then(|it| it.proposed).expect("it was measured").limit.length;
+            let limit = advice
+                .row(need)
+                .and_then(|it| it.proposed)
+                .expect("it was measured")
+                .limit
+                .duration;
             let bounds = Bounds {
                 property: Property::worst(lock.workload),
                 max_faults: 1,
-                kinds: Kinds::of(kinds),
+                kinds: FaultKinds::of(kinds),
             };
-            let found =
-                Search::new(&Params { starts, ..lock }, bounds).with_budget(200_000).finish();
+            let found = start_search(&Params { starts, ..lock }.resolve(), bounds)
+                .with_budget(200_000)
+                .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
             found.counterexample.is_none_or(|it| {
                 !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.length()))

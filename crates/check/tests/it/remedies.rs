@@ -6,8 +6,8 @@ use locksim_params::Params;
 use locksim_test_support::{linked, run, seconds};
 
 pub fn remedy(link: &str) -> Option<Params> {
-    match next_step(&Run::of(linked(link).params)) {
-        NextStep::Remedy(_, _, params) => Some(params),
+    match next_step(&Run::of(&linked(link).resolved)) {
+        NextStep::Remedy(_, _, run) => Some(*run.params()),
         NextStep::Begin(..) | NextStep::Grow => None,
     }
 }
@@ -29,7 +29,7 @@ fn a_longer_period_is_no_remedy_if_the_gap_grows() {
     // With these faults, that period would miss fewer jobs but cause more downtime.
     let link = format!("{overrun}&faults=hang:A:work~0.25,crash:A:155.29");
     let before = linked(&link);
-    let after = run(Params { every: longer, ..before.params });
+    let after = run(Params { every: longer, ..*before.params() });
     assert!(after.outcome.missed < before.outcome.missed);
     assert!(after.outcome.idle > before.outcome.idle);
     assert!(remedy(&link).is_none_or(|it| it.every == seconds(60)));

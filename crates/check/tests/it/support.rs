@@ -5,7 +5,7 @@ use locksim_check::query::{CheckQuery, Needs, usual_lock};
 use locksim_check::text::Answer;
 use locksim_model::{Duration, Policy, ServiceKind, WorkloadKind};
 use locksim_params::library::LibraryId;
-use locksim_params::{Params, Pool, Renewal, Shutdown};
+use locksim_params::{Params, Pool, Renewal, Resolved, Shutdown};
 use locksim_test_support::{millis, sample};
 use locksim_view::Resource;
 use proptest::option;
@@ -23,7 +23,7 @@ pub fn advice(link: &str) -> Advice {
 }
 
 /// The run without a fault, with the proposed settings.
-pub fn proposed(link: &str) -> Params {
+pub fn proposed(link: &str) -> Resolved {
     advice(link).proposed.expect(link).run()
 }
 
@@ -64,6 +64,7 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
         let (guards, work, freeze, skew, outage, wait) = needs;
         let own = CheckQuery::of_lock(usual);
         let workload = if own.workloads().contains(&workload) { workload } else { usual.workload };
+        let profile = usual.resolve().setup().profile();
         let has_timing = usual.library.is_none() || usual.deadline.is_some();
         let lock = Params {
             lease: lease.unwrap_or(usual.lease),
@@ -74,12 +75,8 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
                 .filter(|_| usual.library != Some(LibraryId::Laravel))
                 .unwrap_or(usual.renew),
             fence_reads: switches[0],
-            pool: if switches[1] && !usual.profile().has_lease() {
-                Pool::Transaction
-            } else {
-                usual.pool
-            },
-            shutdown: if switches[2] && usual.profile().is_timed_by_waiters() {
+            pool: if switches[1] && !profile.has_lease() { Pool::Transaction } else { usual.pool },
+            shutdown: if switches[2] && profile.is_timed_by_waiters() {
                 Shutdown::Release
             } else {
                 usual.shutdown

@@ -13,7 +13,7 @@ fn a_run_that_goes_wrong_is_printed_as_a_query_which_shows_it() {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
     assert_eq!(query.print(), link);
-    assert!(Outcome::of(query.params.settled().setup()).lost_updates > 0, "{link}");
+    assert!(Outcome::of(*query.params.resolve().setup()).lost_updates > 0, "{link}");
     assert!(found["runs"].as_u64() > Some(100), "{found}");
     assert!(found["states"].as_u64() > Some(100), "{found}");
     assert!(found["seconds"].as_f64() > Some(0.0), "{found}");

@@ -3,14 +3,13 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use locksim_analysis::limits::{Limit, Limits, covers};
 use locksim_conformance::clients::{Action, Case, Measurement, Prediction, Timeline, tolerance};
 use locksim_conformance::plan;
 use locksim_conformance::sources::Sources;
-use locksim_model::{FaultKind, OutageForm, Start, WorkloadKind};
+use locksim_model::limits::{Limit, Limits, covers};
+use locksim_model::{FaultKind, OutageForm, Setup, Start, WorkloadKind};
 use locksim_params::library::Library;
-use locksim_params::{Params, Query};
-use locksim_test_support::{A, at, millis, seconds};
+use locksim_test_support::{A, at, millis, resolved, seconds};
 
 fn cases() -> Vec<Case> {
     serde_json::from_str(include_str!("../../clients.json")).expect("it is in order")
@@ -25,10 +24,8 @@ static COMPARED: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
     cases().into_iter().map(predict).collect()
 });
 
-fn setup(link: &str) -> Params {
-    let (query, notices) = Query::parse(link);
-    assert_eq!(notices, [], "{link}");
-    query.params.settled()
+fn setup(link: &str) -> Setup {
+    *resolved(link).setup()
 }
 
 const HOW_TO_MEND: &str = "run `cargo xtask conformance clients --missing`";
@@ -46,7 +43,7 @@ fn each_library_has_gone_through_all_cases_that_follow_from_its_entry_and_its_li
 fn no_program_has_changed_since_its_cases_were_run() {
     let is_stale = |case: &Case| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let sources = Sources::of(&root, &case.params());
+        let sources = Sources::of(&root, &case.resolved());
         !case.is_run_with(&sources.expect("the program is there").hash())
     };
     let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
@@ -61,13 +58,13 @@ fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_th
         let planned = plan::of_advice(library).expect(library.name);
         let [old, advised] =
             planned.map(|case| record.iter().find(|it| it.is_same(&case)).expect(HOW_TO_MEND));
-        assert!(advised.params().snippet().is_some(), "{}", advised.query);
+        assert!(advised.resolved().params().snippet().is_some(), "{}", advised.query);
         for (case, passes) in [(old, false), (advised, true)] {
-            let params = case.params();
-            let has_crash = params.faults.iter().any(|it| it.kind == FaultKind::Crash);
+            let setup = *case.resolved().setup();
+            let has_crash = setup.faults.iter().any(|it| it.kind == FaultKind::Crash);
             let is_fine = |real: &Timeline| match real.time(('B', Action::Acquires)) {
                 next if has_crash => next.is_some(),
-                next if params.workload.repeats() => next.is_none() && real.is_kept(),
+                next if setup.workload.kind().repeats() => next.is_none() && real.is_kept(),
                 next => next.is_some() && real.is_kept(),
             };
             let real: Vec<bool> =
@@ -84,7 +81,8 @@ fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_th
 #[test]
 fn the_version_of_each_entry_is_the_one_that_ran() {
     for case in cases() {
-        let (Some(library), Some(run)) = (case.params().library(), case.runs.last()) else {
+        let (Some(library), Some(run)) = (case.resolved().params().library(), case.runs.last())
+        else {
             continue;
         };
         assert!(run.programs.contains(library.version), "{}: {}", library.name, run.programs);
@@ -95,7 +93,8 @@ fn the_version_of_each_entry_is_the_one_that_ran() {
 fn each_message_of_an_entry_is_in_the_output_of_a_real_run() {
     let record = cases();
     for library in Library::all() {
-        let own = || record.iter().filter(|case| case.params().library() == Some(library));
+        let own =
+            || record.iter().filter(|case| case.resolved().params().library() == Some(library));
         for message in library.messages {
             assert!(own().any(|case| case.line_with(message).is_some()), "{}", message.text);
         }
@@ -128,22 +127,23 @@ fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() 
 fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
     let mut broken = Vec::new();
     for case in cases() {
-        let params = setup(&case.query);
-        let Some(fault) = params.setup().faults.first().copied() else { continue };
+        let setup = setup(&case.query);
+        let Some(fault) = setup.faults.first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
-        let limits = std::cell::LazyCell::new(|| Limits::of(&params));
+        let limits = std::cell::LazyCell::new(|| Limits::of(&setup));
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
-            let stays = |limit: Limit| real.is_kept() || !covers(limit.length, fault.length());
+            let stays = |limit: Limit| real.is_kept() || !covers(limit.duration, fault.length());
             let holds = match fault.kind {
                 FaultKind::Crash | FaultKind::Stop | FaultKind::Partition => {
                     let next = real.time(('B', Action::Acquires)).unwrap_or(case.seconds * 1_000);
-                    let wait = at(next).since(start).saturating_sub(tolerance(params.workload));
-                    fault.target.client() != Some(A) || covers(limits.takeover.length, wait)
+                    let wait =
+                        at(next).since(start).saturating_sub(tolerance(setup.workload.kind()));
+                    fault.target.client() != Some(A) || covers(limits.failover.duration, wait)
                 }
-                FaultKind::Pause => stays(limits.freeze),
-                FaultKind::Outage => stays(limits.outage_of(OutageForm::Hang)),
-                FaultKind::Refuse => stays(limits.outage_of(OutageForm::Refuse)),
-                FaultKind::Forget => stays(limits.outage_of(OutageForm::Forget)),
+                FaultKind::Pause => stays(limits.pause),
+                FaultKind::Outage => stays(limits.outage(OutageForm::Hang)),
+                FaultKind::Refuse => stays(limits.outage(OutageForm::Refuse)),
+                FaultKind::Forget => stays(limits.outage(OutageForm::Forget)),
                 // The limits say nothing about other faults.
                 _ => true,
             };
@@ -164,11 +164,11 @@ fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
         ("service=zookeeper&lease=10", 11_700),
         ("service=redis&lease=3", 3_300),
     ] {
-        let params = setup(link);
-        let wait = millis(takeover).saturating_sub(tolerance(params.workload));
-        assert!(covers(Limits::of(&params).takeover.length, wait), "{link}");
+        let setup = setup(link);
+        let wait = millis(takeover).saturating_sub(tolerance(setup.workload.kind()));
+        assert!(covers(Limits::of(&setup).failover.duration, wait), "{link}");
     }
-    assert!(!covers(Limits::of(&setup(kubernetes)).outage().1.length, seconds(11)));
+    assert!(!covers(Limits::of(&setup(kubernetes)).worst_outage().limit.duration, seconds(11)));
 }
 
 #[test]

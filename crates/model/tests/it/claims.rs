@@ -46,8 +46,8 @@ fn redlock_has_only_a_random_value_and_so_no_token() {
     let (query, notices) = Query::parse("service=redlock&fencing=on");
     let said = notices.iter().map(ToString::to_string).collect::<String>();
     assert!(said.contains("hands out no fencing token"), "{said}");
-    assert_eq!(query.params.settled().storage, Policy::Any);
-    assert_eq!(Params { storage: Policy::Fencing, ..query.params }.checked(), None);
+    assert_eq!(query.run().params().storage, Policy::Any);
+    assert_eq!(Params { storage: Policy::Fencing, ..query.params }.try_resolve(), None);
     let values: Vec<_> = ["seed=0", "seed=1"]
         .iter()
         .map(|seed| {

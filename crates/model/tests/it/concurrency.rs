@@ -1,18 +1,18 @@
 //! Two jobs or two leaders at work at once are a harm, even if no data is lost.
 
-use locksim_analysis::search::{Search, SearchAnswer};
 use locksim_model::Duration;
 use locksim_model::OutcomeClass::{Concurrent, Protected, Safe};
-use locksim_params::Bounds;
-use locksim_test_support::{OVERRUN, TWO_LEADERS, link, linked, runs_with_concurrent_work};
+use locksim_model::search::SearchAnswer;
+use locksim_test_support::{
+    OVERRUN, TWO_LEADERS, bounds, link, linked, runs_with_concurrent_work, start_search,
+};
 
 #[test]
 fn a_job_that_outlasts_its_lock_runs_beside_the_next_one() {
     let trace = linked(OVERRUN);
     assert_eq!(trace.outcome.class(), Concurrent);
     for bad in ["overlap:0", "concurrent:0"] {
-        let bounds = Bounds::read(bad).expect("these are bounds");
-        assert_eq!(Search::new(&trace.params, bounds).finish().answer(), SearchAnswer::Yes);
+        assert_eq!(start_search(&trace.resolved, bounds(bad)).finish().answer(), SearchAnswer::Yes);
     }
 }
 
@@ -47,7 +47,7 @@ fn a_dead_client_holds_nothing() {
 #[test]
 fn no_verdict_calls_a_run_safe_in_which_two_worked_at_once_without_a_check() {
     for trace in runs_with_concurrent_work() {
-        let link = link(&trace.params);
+        let link = link(trace.params());
         assert!(trace.outcome.is_guarded || trace.outcome.class() <= Concurrent, "{link}");
     }
 }

@@ -9,17 +9,19 @@ use locksim_test_support::{
 /// Runs that come to an end by themselves. With jitter or a pool, every further period is another
 /// throw of the dice, so no run is long enough.
 fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
-    let is_steady = |it: &Params| it.jitter.is_zero() && !it.profile().is_pooled();
-    let runs = sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(it.setup())));
+    let is_steady =
+        |it: &Params| it.jitter.is_zero() && !it.resolve().setup().profile().is_pooled();
+    let runs =
+        sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(*it.resolve().setup())));
     runs.filter(|(_, trace)| trace.outcome.ending != Ending::CutShort)
 }
 
 /// How a run ends with one more fault, which touches nothing. Jobs and leaders go on until then.
 fn with_idle_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
-    let custom = params.as_custom();
+    let custom = *params.resolve().to_custom().params();
     let fault = Fault::pause(A, Duration::ZERO).starting(Start::At(at.min(ranges::LATEST)));
     let longer = Params { faults: custom.faults.with(fault)?, ..custom };
-    Some((longer, Outcome::of(longer.setup())))
+    Some((longer, Outcome::of(*longer.resolve().setup())))
 }
 
 #[test]
@@ -58,7 +60,7 @@ fn a_scenario_and_the_link_of_its_custom_form_give_the_same_events() {
     for params in
         sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(2_000))
     {
-        let custom = linked(&link(&params.as_custom()));
+        let custom = linked(&params.resolve().to_custom().print());
         assert!(custom.events == run(params).events, "{}", link(&params));
     }
 }

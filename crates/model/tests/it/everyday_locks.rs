@@ -5,8 +5,8 @@ use locksim_model::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
 use locksim_params::presets::{Pick, Picker};
 use locksim_params::{Params, Query};
 use locksim_test_support::{
-    A, B, Played, acquired, any_setups, at, ended, ending, fates, has, link, linked, sample,
-    seconds, sweep,
+    A, B, Played, acquired, any_setups, at, ended, ending, fates, has, linked, sample, seconds,
+    sweep,
 };
 
 use crate::support::when;
@@ -109,8 +109,8 @@ fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() 
 fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
     for params in sample(any_setups()).take(sweep::inputs(2_000)) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
-            let params = (Params { service, storage: Policy::Transaction, ..params }).settled();
-            assert_eq!(Outcome::of(params.setup()).lost_updates, 0, "{}", link(&params));
+            let run = Params { service, storage: Policy::Transaction, ..params }.resolve();
+            assert_eq!(Outcome::of(*run.setup()).lost_updates, 0, "{}", run.print());
         }
     }
 }

@@ -1,15 +1,15 @@
 //! The model's client does what its library does. `crates/conformance/clients.json` has the real runs.
 
-use locksim_analysis::limits::{Limits, NoLimit, covers};
+use locksim_model::limits::{Limits, NoLimit, covers};
 use locksim_model::{Duration, EventKind, GaveUp, OutageForm, OutcomeClass};
 use locksim_test_support::{A, B, at, first, has, linked, millis, query, seconds};
 
 fn limits(link: &str) -> Limits {
-    Limits::of(&query(link).params)
+    Limits::of(query(link).run().setup())
 }
 
 fn survives_freeze(link: &str, length: Duration) -> bool {
-    limits(link).survives(length)
+    limits(link).tolerates_pause(length)
 }
 
 #[test]
@@ -27,13 +27,16 @@ fn with_release_on_cancel_client_go_leads_on_while_its_release_hangs() {
 #[test]
 fn client_go_survives_a_minute_of_refusals_but_only_half_a_minute_of_hanging_requests() {
     let limits = limits("library=client-go&lease=66&deadline=61");
-    assert!(covers(limits.outage_of(OutageForm::Refuse).length, seconds(60)));
-    assert!(!covers(limits.outage_of(OutageForm::Hang).length, seconds(35)));
+    assert!(covers(limits.outage(OutageForm::Refuse).duration, seconds(60)));
+    assert!(!covers(limits.outage(OutageForm::Hang).duration, seconds(35)));
 }
 
 #[test]
 fn a_key_of_redis_py_does_not_survive_a_restart() {
-    assert_eq!(limits("library=redis-py&lease=30").outage().1.length, Err(NoLimit::Impossible));
+    assert_eq!(
+        limits("library=redis-py&lease=30").worst_outage().limit.duration,
+        Err(NoLimit::Impossible)
+    );
 }
 
 #[test]
@@ -81,7 +84,7 @@ fn a_waiter_of_curator_queues_again_when_its_session_has_ended() {
 
 #[test]
 fn max_session_timeout_allows_a_longer_session_without_a_longer_tick() {
-    let granted = |link| query(link).setup().granted_lease();
+    let granted = |link| query(link).run().setup().granted_lease();
     assert_eq!(granted("library=curator&lease=70"), seconds(40));
     assert_eq!(granted("library=curator&lease=70&maxsession=70"), seconds(70));
 }

@@ -1,21 +1,22 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
-use locksim_analysis::limits::{Limit, Limits, Loss, NoLimit};
-use locksim_analysis::search::Search;
+use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit, pause_tolerance};
+use locksim_model::search::Bounds;
 use locksim_model::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, OutcomeClass,
-    Property, Protocol, ServiceKind, Skip, Start, Time, WorkloadKind, World,
+    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, Outcome,
+    OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, Skip, Start, Time, Trace,
+    WorkloadKind, World,
 };
-use locksim_params::{Bounds, Keyword, Params, Query, Starts};
+use locksim_params::{Details, Keyword, Params, Query, Resolved, Starts};
 use locksim_test_support::{
-    A, B, Played, acquired, any_setups, link, linked, millis, run, sample, seconds, sweep,
+    A, B, Played, acquired, any_setups, millis, resolved, run, sample, seconds, start_search, sweep,
 };
 use proptest::prelude::any;
 
 use crate::support::search_bases;
 
 /// Random locks, and rare ones whose limits were once too generous, or took minutes.
-fn locks() -> impl Iterator<Item = Params> {
+fn locks() -> impl Iterator<Item = Resolved> {
     let rare = [
         "renew=work&check=on&obey=on&latency=276&jitter=21",
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
@@ -27,10 +28,10 @@ fn locks() -> impl Iterator<Item = Params> {
         "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
-    sample(any_setups()).take(sweep::inputs(400)).chain(rare.map(|link| linked(link).params))
+    sample(any_setups()).take(sweep::inputs(400)).map(|it| it.resolve()).chain(rare.map(resolved))
 }
 
-pub(super) fn costs_the_lock(trace: &Played) -> bool {
+pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     // The limits are about one turn with the lock, up to the end of its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
@@ -40,13 +41,13 @@ pub(super) fn costs_the_lock(trace: &Played) -> bool {
         EventKind::Ended { client, why } => client == A && why != Ended::Released,
         // A candidate that freezes after its read has no lock to lose.
         EventKind::Refused { .. } | EventKind::Skipped { why: Skip::Refused, .. }
-            if trace.params.profile().is_timed_by_waiters() =>
+            if trace.setup.profile().is_timed_by_waiters() =>
         {
             false
         }
         // From then on, a waiter with the right timing takes over.
         EventKind::PromiseOver => {
-            event.client() == Some(A) && trace.params.profile().is_timed_by_waiters()
+            event.client() == Some(A) && trace.setup.profile().is_timed_by_waiters()
         }
         EventKind::GaveUp { .. }
         | EventKind::LearnedLoss { .. }
@@ -59,15 +60,19 @@ pub(super) fn costs_the_lock(trace: &Played) -> bool {
 }
 
 /// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
-fn with_fault(params: &Params, fault: Fault, runs: usize) -> impl Iterator<Item = (Time, Played)> {
-    let lock = Params { clients: 2, ..params.as_custom() };
-    let message = lock.latency + lock.jitter;
-    let term = if lock.workload == WorkloadKind::Leader {
-        lock.profile().finite_lease()
+fn with_fault(
+    lock: &Resolved,
+    fault: Fault,
+    runs: usize,
+) -> impl Iterator<Item = (Time, Played)> + use<> {
+    let setup = lock.setup();
+    let term = if setup.workload.kind() == WorkloadKind::Leader {
+        setup.profile().finite_lease()
     } else {
         Duration::ZERO
     };
-    let busy = params.setup().clients[A].work + term + message * 6;
+    let busy = setup.clients[A].work + term + setup.longest_trip() * 6;
+    let lock = Params { clients: 2, ..*lock.to_custom().params() };
     sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
         move |(seed, offset, into)| {
             let at = Time::from_micros(into + 1) + millis(offset);
@@ -81,43 +86,43 @@ fn with_fault(params: &Params, fault: Fault, runs: usize) -> impl Iterator<Item 
 
 /// The length of a fault that tests a limit, if the limit promises anything.
 pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
-    match limit.length {
+    match limit.duration {
         Ok(length) => Some(length),
         Err(NoLimit::Unbounded) => Some(seconds(100)),
         Err(NoLimit::Impossible | NoLimit::Unknown) => None,
     }
 }
 
-fn assert_survives_freeze(params: &Params, length: Duration, runs: usize) {
-    for (_, trace) in with_fault(params, Fault::pause(A, length), runs) {
-        assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
+fn assert_survives_freeze(lock: &Resolved, length: Duration, runs: usize) {
+    for (_, trace) in with_fault(lock, Fault::pause(A, length), runs) {
+        assert!(!costs_the_lock(&trace), "{}", trace.resolved.print());
     }
 }
 
-fn assert_survives_outage(params: &Params, form: OutageForm, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(params, form.lasting(length), runs) {
+fn assert_survives_outage(lock: &Resolved, form: OutageForm, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(lock, form.lasting(length), runs) {
         let own = |is: fn(EventKind) -> bool| {
             trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
         };
         let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
             .is_some_and(|got| trace.events[got].at < at);
         trace.trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
-        assert!(!holds || !costs_the_lock(&trace), "{}", link(&trace.params));
+        assert!(!holds || !costs_the_lock(&trace), "{}", trace.resolved.print());
     }
 }
 
-fn assert_takes_over(params: &Params, longest: Duration, runs: usize) {
-    for (at, trace) in with_fault(&Params { tries: None, ..*params }, Fault::crash(A), runs) {
-        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", link(&trace.params));
+fn assert_takes_over(lock: &Resolved, longest: Duration, runs: usize) {
+    for (at, trace) in with_fault(&lock.edit(|it| it.tries = None), Fault::crash(A), runs) {
+        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", trace.resolved.print());
     }
 }
 
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
-    for params in locks() {
-        let Ok(longest) = Limits::of(&params).freeze.length else { continue };
+    for lock in locks() {
+        let Ok(longest) = Limits::of(lock.setup()).pause.duration else { continue };
         for length in [longest, longest * 9 / 10] {
-            assert_survives_freeze(&params, length, 25);
+            assert_survives_freeze(&lock, length, 25);
         }
     }
 }
@@ -125,20 +130,21 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
     let (mut tried, mut costly) = (0, Vec::new());
-    for params in search_bases().take(sweep::inputs(150)) {
-        let Ok(length) = Limits::of(&params).freeze.length else { continue };
-        let gap = millis(1) + params.jitter;
+    for lock in search_bases().take(sweep::inputs(150)) {
+        let Ok(length) = Limits::of(lock.setup()).pause.duration else { continue };
+        let gap = millis(1) + lock.setup().jitter;
         for second in [B, A] {
             let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
-            let lock = Params { clients: 2, starts, faults: FaultList::default(), ..params };
+            let params =
+                Params { clients: 2, starts, faults: FaultList::default(), ..*lock.params() };
             // A key ends at a whole millisecond. The limits leave out that a waiter, which polls at random
             // times, can lose a part of one that way.
-            let polls = second == A && matches!(params.profile().protocol, Protocol::Keys(_));
+            let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
             let length = length.saturating_sub(millis(polls.into()));
-            let mut world = World::new(run(lock).params.setup());
+            let mut world = World::new(run(params).setup);
             while let Some(at) = world.next_at() {
                 let freeze = Fault::pause(A, length).starting(Start::At(at));
-                let mut trace = run(Params { faults: [freeze].into(), ..lock });
+                let mut trace = run(Params { faults: [freeze].into(), ..params });
                 // A waiter that is turned away has no lock to lose.
                 let is_refusal = |kind| {
                     matches!(
@@ -151,7 +157,7 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
                 let first = trace.events.iter().find(|it| it.kind == EventKind::Asked);
                 let waits = first.and_then(Event::client) == Some(B);
                 trace.trace.events.retain(|event| !waits || !is_refusal(event.kind));
-                costly.extend(costs_the_lock(&trace).then(|| link(&trace.params)));
+                costly.extend(costs_the_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
                 while world.next_at() == Some(at) && world.step(&mut ()) {}
             }
@@ -163,39 +169,43 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
 
 #[test]
 fn no_wait_after_a_crash_is_longer_than_its_limit() {
-    for params in locks() {
-        let limits = Limits::of(&params);
-        let (Ok(longest), Ok(_)) = (limits.takeover.length, limits.freeze.length) else { continue };
-        assert_takes_over(&params, longest, 25);
+    for lock in locks() {
+        let limits = Limits::of(lock.setup());
+        let (Ok(longest), Ok(_)) = (limits.failover.duration, limits.pause.duration) else {
+            continue;
+        };
+        assert_takes_over(&lock, longest, 25);
     }
 }
 
 #[test]
 fn each_witness_shows_its_answer() {
     for params in sample(any_setups()).take(sweep::inputs(600)) {
-        let (own, link) = (Limits::of(&params), link(&params));
+        let lock = params.resolve();
+        let (own, link) = (Limits::of(lock.setup()), lock.print());
         assert!(
-            own.loss.witness().is_none_or(|it| run(it).outcome.class() <= OutcomeClass::Duplicated),
+            own.loss.witness().is_none_or(|it| Outcome::of(it).class() <= OutcomeClass::Duplicated),
             "{link}"
         );
 
-        let witness = own.freeze.witness;
-        if let (Ok(length), Some(fault)) = (own.freeze.length, witness.faults.iter().next()) {
-            assert!(!costs_the_lock(&run(witness)), "{link}");
-            let faults = [fault.with_amount(length + millis(1))].into();
-            let has_margin = !params.jitter.is_zero();
-            assert!(has_margin || costs_the_lock(&run(Params { faults, ..witness })), "{link}");
+        let witness = own.pause.witness;
+        if let (Ok(length), Some(fault)) = (own.pause.duration, witness.faults.iter().next()) {
+            assert!(!costs_the_lock(&Trace::of(witness)), "{link}");
+            let longer = witness.with_faults([fault.with_amount(length + millis(1))]);
+            let has_margin = !lock.setup().jitter.is_zero();
+            assert!(has_margin || costs_the_lock(&Trace::of(longer)), "{link}");
         }
     }
 }
 
 #[test]
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
-    for params in
-        search_bases().filter(|it| Limits::of(it).loss == Loss::RuledOut).take(sweep::inputs(40))
+    for lock in search_bases()
+        .filter(|it| Limits::of(it.setup()).loss == DataLoss::RuledOut)
+        .take(sweep::inputs(40))
     {
-        let bounds = Bounds::usual(Property::worst(params.workload));
-        assert_eq!(Search::new(&params, bounds).finish().query(), None);
+        let bounds = Bounds::new(Property::worst(lock.setup().workload.kind()));
+        assert_eq!(start_search(&lock, bounds).finish().counterexample, None);
     }
 }
 
@@ -207,14 +217,14 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
     let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::inputs(150));
-    for params in once_wrong.map(|link| linked(link).params).into_iter().chain(random) {
+    for lock in once_wrong.map(resolved).into_iter().chain(random) {
         let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
-        if let Some(found) = Search::new(&params, bounds).finish().counterexample {
+        if let Some(found) = start_search(&lock, bounds).finish().counterexample {
             let length = found.faults.iter().next().map(|fault| fault.length());
             assert!(
-                !Limits::of(&params).survives(length.unwrap_or_default()),
-                "{}",
-                link(&run(found).params)
+                !Limits::of(lock.setup()).tolerates_pause(length.unwrap_or_default()),
+                "{:?}",
+                lock.query_for(&found)
             );
         }
     }
@@ -222,10 +232,10 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
 
 #[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
-    for params in locks() {
-        for (form, limit) in Limits::of(&params).outages {
+    for lock in locks() {
+        for OutageLimit { form, limit } in Limits::of(lock.setup()).outages {
             if let Some(length) = tried_length(limit) {
-                assert_survives_outage(&params, form, length, 25);
+                assert_survives_outage(&lock, form, length, 25);
             }
         }
     }
@@ -235,22 +245,22 @@ fn no_outage_within_its_limit_costs_a_holder_the_lock() {
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
     for service in sweep::listed(ServiceKind::WORDS) {
         for workload in ["update", "cron"] {
-            let lock = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
-            let params = linked(&lock).params;
-            let limits = Limits::of(&params);
-            assert_survives_freeze(&params, tried_length(limits.freeze).expect(&lock), 1_000);
+            let link = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
+            let lock = resolved(&link);
+            let limits = Limits::of(lock.setup());
+            assert_survives_freeze(&lock, tried_length(limits.pause).expect(&link), 1_000);
             for form in [OutageForm::Hang, OutageForm::Refuse] {
                 assert_survives_outage(
-                    &params,
+                    &lock,
                     form,
-                    tried_length(limits.outage_of(form)).expect(&lock),
+                    tried_length(limits.outage(form)).expect(&link),
                     1_000,
                 );
             }
-            if let Some(length) = tried_length(limits.outage().1) {
-                assert_survives_outage(&params, OutageForm::Forget, length, 1_000);
+            if let Some(length) = tried_length(limits.worst_outage().limit) {
+                assert_survives_outage(&lock, OutageForm::Forget, length, 1_000);
             }
-            assert_takes_over(&params, limits.takeover.length.expect(&lock), 1_000);
+            assert_takes_over(&lock, limits.failover.duration.expect(&link), 1_000);
         }
     }
 }
@@ -262,6 +272,33 @@ fn limits_that_would_take_millions_of_renewals_are_not_known() {
         "workload=leader&lease=48h&deadline=48h&scenario=outage&pause=48h",
         "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
     ] {
-        assert_eq!(Limits::of(&Query::parse(link).0.params).freeze.length, Err(NoLimit::Unknown));
+        assert_eq!(
+            Limits::of(Query::parse(link).0.run().setup()).pause.duration,
+            Err(NoLimit::Unknown)
+        );
     }
+}
+
+#[test]
+fn the_pause_tolerance_holds_when_messages_are_slower_than_a_url_allows() {
+    let lock = resolved("lease=120&work=60&latency=5000&jitter=4000");
+    let limit = pause_tolerance(lock.setup());
+    let tolerance = limit.duration.expect("the lease is long enough for this network");
+    assert!(!tolerance.is_zero());
+    assert_survives_freeze(&lock, tolerance, 500);
+
+    assert_eq!(limit.witness.latency, seconds(9));
+    assert_eq!(lock.reproduce(&limit.witness), None);
+}
+
+#[test]
+fn a_lease_longer_than_a_url_allows_tolerates_a_pause_of_two_thirds_of_it() {
+    let lease = seconds(100 * 3_600);
+    let lock = Setup::new(Service::new(ServiceKind::Etcd, lease)).with_work(lease);
+    let tolerance = pause_tolerance(&lock).duration.expect("the lease expires");
+    let expected = lease * 2 / 3;
+    assert!(
+        (expected.saturating_sub(seconds(1))..=expected + seconds(1)).contains(&tolerance),
+        "{tolerance}"
+    );
 }

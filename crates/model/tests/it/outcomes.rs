@@ -85,7 +85,7 @@ fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
         for &scenario in Scenario::ALL {
             let outcome = run(Params { scenario, ..base }).trace.outcome;
             let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
-                && !base.profile().has_tokens
+                && !base.resolve().setup().profile().has_tokens
                 && (scenario, base.storage) != (Scenario::Failover, Policy::Transaction);
             assert_eq!(
                 !outcome.lease_overlap.is_zero(),
@@ -127,7 +127,7 @@ fn a_short_pause_does_no_harm_with_or_without_fencing() {
 #[test]
 fn a_has_token_33_and_b_34_and_both_send_them_along() {
     assert_eq!((TOKEN_A.to_string(), token_b().to_string()), ("33".into(), "34".into()));
-    for base in services_and_policies().filter(|it| it.profile().has_tokens) {
+    for base in services_and_policies().filter(|it| it.resolve().setup().profile().has_tokens) {
         for &scenario in Scenario::of(base.workload) {
             let trace = run(Params { scenario, ..base });
             assert_eq!(acquired(&trace, A).1, Some(TOKEN_A), "{scenario:?} {base:?}");

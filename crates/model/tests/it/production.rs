@@ -121,9 +121,14 @@ fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
     for trace in stuck.take(sweep::inputs(150)) {
         // A fault without any effect keeps the run going until its time.
         let idle = Fault::pause(A, seconds(0)).starting(Start::At(trace.end + seconds(200)));
-        let mut longer = trace.params.as_custom();
+        let mut longer = *trace.resolved.to_custom().params();
         longer.faults = longer.faults.with(idle).expect("there is room");
-        assert_eq!(run(longer).outcome.accepted, trace.outcome.accepted, "{}", link(&trace.params));
+        assert_eq!(
+            run(longer).outcome.accepted,
+            trace.outcome.accepted,
+            "{}",
+            link(trace.params())
+        );
     }
 }
 

@@ -16,7 +16,7 @@ fn any_setups() -> impl Strategy<Value = Params> {
 /// Whether clients change a key that may be somebody else's by now.
 fn is_careless(params: &Params) -> bool {
     let is_careless = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
-    params.profile().is_pooled()
+    params.resolve().setup().profile().is_pooled()
         || params.service == ServiceKind::Redis && is_careless
         || params.has_option(ServiceOption::Release) && params.release == ReleaseMode::Naive
 }
@@ -29,15 +29,19 @@ fn service_can_fail(params: &Params) -> bool {
     let is_jump = |fault: &Fault| fault.kind == FaultKind::Jump && fault.target.server().is_some();
     let forgets =
         |kind| matches!(kind, FaultKind::Restart | FaultKind::Split | FaultKind::Failover);
-    let slewed = params.clock == ClockSetting::Slew && params.setup().faults.iter().any(is_jump);
-    let forgetful = params.setup().faults.iter().any(|fault| forgets(fault.kind) || is_jump(fault));
+    let slewed =
+        params.clock == ClockSetting::Slew && params.resolve().setup().faults.iter().any(is_jump);
+    let forgetful =
+        params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind) || is_jump(fault));
     let is_set = params
+        .resolve()
         .setup()
         .faults
         .iter()
         .any(|it| matches!((it.target, it.extent), (Target::Client(_), Extent::By(_))));
-    let trusts_clients = params.profile().goes_by_client_clocks()
-        || params.profile().is_timed_by_waiters() && params.clock == ClockSetting::Slew;
+    let trusts_clients = params.resolve().setup().profile().goes_by_client_clocks()
+        || params.resolve().setup().profile().is_timed_by_waiters()
+            && params.clock == ClockSetting::Slew;
     slewed
         || careless
         || !with_tokens().contains(&params.service) && forgetful
@@ -53,7 +57,7 @@ fn only_slews(params: &Params) -> bool {
     };
     params.clock == ClockSetting::Slew
         && !careless
-        && !params.setup().faults.iter().any(|fault| forgets(fault.kind))
+        && !params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind))
 }
 
 /// The same run, but a client that would never reach the primary again does after 20 s.
@@ -74,7 +78,7 @@ proptest! {
     fn unless_the_service_can_fail_no_two_clients_may_rely_on_the_lock_at_once(
         params in any_setups(),
     ) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         let promises = overlap(&spans_of(&trace, SpanKind::Promise));
         prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), promises.is_none());
         if !service_can_fail(&params) {
@@ -84,14 +88,14 @@ proptest! {
 
     #[test]
     fn a_slewed_clock_shortens_a_lease_by_no_more_than_it_gains(params in any_setups()) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         if only_slews(&params) {
             // For each lease that is granted or renewed: what the clock gains meanwhile, and 1 ms
             // for its resolution.
             let renewals = trace.events.iter().filter(|event| {
                 matches!(event.kind, EventKind::Acquired { .. } | EventKind::Extended { .. })
             });
-            let each = params.slew.gain(params.setup().granted_lease()) + Duration::from_millis(1);
+            let each = params.slew.gain(params.resolve().setup().granted_lease()) + Duration::from_millis(1);
             let most = each * renewals.count() as u64;
             prop_assert!(trace.outcome.lease_overlap <= most, "{}", trace.outcome.lease_overlap);
         }
@@ -99,7 +103,7 @@ proptest! {
 
     #[test]
     fn the_service_never_gives_the_lock_to_two_clients_at_once(params in any_setups()) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         prop_assert_eq!(overlap(&spans_of(&trace, SpanKind::Truth)), None);
     }
 
@@ -108,7 +112,7 @@ proptest! {
         if service_can_fail(&params) {
             return Ok(());
         }
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         let truths = spans_of(&trace, SpanKind::Truth);
         for promise in spans_of(&trace, SpanKind::Promise) {
             let kept = truths.iter().any(|truth| {
@@ -122,7 +126,7 @@ proptest! {
 
     #[test]
     fn tokens_rise_from_grant_to_grant_unless_redis_forgets_its_counter(params in any_setups()) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         let granted: Vec<Token> = trace
             .events
             .iter()
@@ -140,7 +144,7 @@ proptest! {
         if !forgets {
             prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{:?}", granted);
         }
-        if !params.profile().has_tokens {
+        if !params.resolve().setup().profile().has_tokens {
             prop_assert!(granted.is_empty());
         } else if params.service == ServiceKind::Chubby || params.service == ServiceKind::Redis {
             prop_assert!(granted.first().is_none_or(|first| *first == Token::FIRST));
@@ -151,7 +155,7 @@ proptest! {
     fn once_cuts_are_over_every_waiter_gets_the_lock_or_hears_why_not(
         params in custom_setups(with_tokens()).prop_map(with_healing_cuts),
     ) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
         prop_assert_eq!(&trace.outcome.unfinished, &[]);
     }
@@ -161,8 +165,8 @@ proptest! {
         params in custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_cuts),
     ) {
         let for_ever = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
-        if !params.setup().faults.iter().any(for_ever) {
-            let trace = Trace::of(params.setup());
+        if !params.resolve().setup().faults.iter().any(for_ever) {
+            let trace = Trace::of(*params.resolve().setup());
             prop_assert_eq!(&trace.outcome.waiting, &[]);
             prop_assert_eq!(&trace.outcome.unfinished, &[]);
         }
@@ -170,7 +174,7 @@ proptest! {
 
     #[test]
     fn a_client_that_gave_up_waiting_had_lost_its_session(params in custom_setups(with_tokens())) {
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*params.resolve().setup());
         for (index, event) in trace.events.iter().enumerate() {
             let why = GaveUp::SessionEnded;
             if event.kind != (EventKind::GaveUp { why }) {

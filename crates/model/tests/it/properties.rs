@@ -52,7 +52,7 @@ fn end_of_faults(trace: &Played) -> Time {
         }
     };
     let ended = |fault: &Fault| begun(fault).map(|at| at + fault.length());
-    trace.params.setup().faults.iter().filter_map(ended).max().unwrap_or(Time::ZERO)
+    trace.setup.faults.iter().filter_map(ended).max().unwrap_or(Time::ZERO)
 }
 
 proptest! {
@@ -72,7 +72,7 @@ proptest! {
         let last_event = trace.events.last().map_or(Time::ZERO, |event| event.at);
         prop_assert!(last_event <= trace.end);
         let written = trace.events.iter().filter_map(|event| match event.kind {
-            EventKind::Read { .. } | EventKind::Woke => Some(event.at + params.setup().clients[event.client()?].work),
+            EventKind::Read { .. } | EventKind::Woke => Some(event.at + trace.setup.clients[event.client()?].work),
             _ => None,
         });
         prop_assert!(trace.end <= written.fold(end_of_faults(&trace), Time::max) + seconds(600));
@@ -98,10 +98,10 @@ proptest! {
         };
         let early = trace.end < Time::ZERO + locksim_test_support::seconds(600);
         // A lock that is stranded in a pool ends the run too.
-        let is_stranded = params.profile().is_pooled() && !trace.outcome.waiting.is_empty();
-        if early && !is_stranded && !params.setup().client_ids().all(over) {
+        let is_stranded = trace.setup.profile().is_pooled() && !trace.outcome.waiting.is_empty();
+        if early && !is_stranded && !trace.setup.client_ids().all(over) {
             // Many clients that poll many servers reach the limit of steps first.
-            let (mut world, mut judge) = (World::new(params.setup()), Judge::default());
+            let (mut world, mut judge) = (World::new(*params.resolve().setup()), Judge::default());
             let steps = (0..).take_while(|_| world.step(&mut judge)).count();
             prop_assert_eq!((trace.outcome.ending, steps), (Ending::CutShort, 400_000), "ended at {}", trace.end);
         }
@@ -147,7 +147,7 @@ proptest! {
         params in any_setups(),
     ) {
         let trace = run(params);
-        for client in params.setup().client_ids() {
+        for client in trace.setup.client_ids() {
             let own: Vec<EventKind> = trace
                 .events
                 .iter()
@@ -176,11 +176,11 @@ proptest! {
     #[test]
     fn a_client_that_obeys_and_checks_writes_only_within_its_promise(params in any_setups()) {
         let careful = Params { abort_on_lease_loss: true, check: true, ..params };
-        let params = careful.checked().expect("any client can be careful");
+        let careful = careful.try_resolve().expect("any client can be careful");
         let mut judge = Judge::default();
         let mut is_misled = [false; ClientId::MOST];
         let mut paused_after_check = [false; ClientId::MOST];
-        for event in run(params).trace.events {
+        for event in Played::of(&careful).trace.events {
             if let Some(client) = event.client() {
                 let paused = &mut paused_after_check[client.index()];
                 match event.kind {
@@ -188,7 +188,7 @@ proptest! {
                     EventKind::Paused { .. } => *paused = true,
                     // It cannot see through a wall clock that is set back: `clocks.rs` shows that.
                     EventKind::ClockSet { to: Direction::Back, .. } => {
-                        is_misled[client.index()] = params.profile().client_clock == LeaseClock::Wall;
+                        is_misled[client.index()] = careful.setup().profile().client_clock == LeaseClock::Wall;
                     }
                     EventKind::WriteSent { .. } if !is_misled[client.index()] => {
                         prop_assert!(judge.may_rely(client) || *paused, "{:?}", event);
@@ -202,17 +202,17 @@ proptest! {
 
     #[test]
     fn a_judge_who_watches_step_by_step_comes_to_the_outcome_of_the_trace(params in any_setups()) {
-        let mut world = World::new(params.setup());
+        let mut world = World::new(*params.resolve().setup());
         let mut judge = Judge::default();
         while world.step(&mut judge) {}
         let outcome = judge.conclude(world.end());
         prop_assert_eq!(&outcome, &run(params).outcome);
-        prop_assert_eq!(outcome, Outcome::of(params.setup()));
+        prop_assert_eq!(outcome, Outcome::of(*params.resolve().setup()));
     }
 
     #[test]
     fn a_world_cloned_halfway_goes_on_like_the_original(params in any_setups(), steps in 0_usize..400) {
-        let mut world = World::new(params.setup());
+        let mut world = World::new(*params.resolve().setup());
         for _ in 0..steps {
             world.step(&mut ());
         }
@@ -221,7 +221,7 @@ proptest! {
 
     #[test]
     fn a_world_that_is_over_stays_so(params in any_setups()) {
-        let mut world = World::new(params.setup());
+        let mut world = World::new(*params.resolve().setup());
         while world.step(&mut ()) {}
         let end = world.now();
         let mut more = Vec::new();
@@ -237,7 +237,7 @@ proptest! {
         let mut last_end: Vec<(SpanKind, ClientId, Time)> = Vec::new();
         for span in trace.spans() {
             prop_assert!(span.from <= span.to && span.to <= trace.end, "{:?}", span);
-            prop_assert!(params.setup().client_ids().any(|client| client == span.client), "{:?}", span);
+            prop_assert!(trace.setup.client_ids().any(|client| client == span.client), "{:?}", span);
             let same = (span.kind, span.client);
             match last_end.iter_mut().find(|(kind, client, _)| (*kind, *client) == same) {
                 Some((.., end)) => {

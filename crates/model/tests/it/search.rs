@@ -1,19 +1,20 @@
 //! What searches find, and what they do not.
 
-use locksim_analysis::search::{Findings, Search, SearchProgress};
-use locksim_model::{Duration, Outcome, Policy, Property, ServiceKind};
-use locksim_params::{Bounds, Kinds, Params, Query, Renewal};
-use locksim_test_support::{bounds, seconds, sweep, with_tokens};
+use locksim_model::search::{Bounds, FaultKinds, SearchProgress, SearchResult};
+use locksim_model::{Duration, Outcome, Policy, Property, ServiceKind, Setup};
+use locksim_params::search::parse_kinds;
+use locksim_params::{Details, Params, Query, Renewal};
+use locksim_test_support::{bounds, resolved, seconds, start_search, sweep, with_tokens};
 
 use crate::support::services_and_policies;
 
-fn kinds(words: &str) -> Kinds {
-    Kinds::read(words, '.').expect("the test's kinds are kinds")
+fn kinds(words: &str) -> FaultKinds {
+    parse_kinds(words, '.').expect("the test's kinds are kinds")
 }
 
-fn search(params: Params, bounds: Bounds) -> Findings {
-    let given = params.checked().expect("the test's setup is possible");
-    Search::new(&given, bounds).finish()
+fn search(params: Params, bounds: Bounds) -> SearchResult {
+    let given = params.try_resolve().expect("the test's setup is possible");
+    start_search(&given, bounds).finish()
 }
 
 /// The same setup with fewer steps, so that a search through it is quick.
@@ -28,10 +29,10 @@ fn linked(link: &str) -> Params {
     query.params
 }
 
-/// The outcome of the run that was found, when somebody opens its link.
-fn replayed(found: Params) -> Outcome {
-    let link = Query { params: found, ..Query::default() }.print();
-    Outcome::of(Query { params: linked(&link), ..Query::default() }.setup())
+/// Returns the outcome of opening the link to a counterexample that a search of `searched` has found.
+fn replayed(searched: Params, found: Setup) -> Outcome {
+    let link = searched.resolve().query_for(&found).expect("a URL can express the counterexample");
+    Outcome::of(*resolved(&link).setup())
 }
 
 #[test]
@@ -39,12 +40,15 @@ fn without_fencing_one_fault_is_enough_with_every_service() {
     for service in ServiceKind::ALL.iter().copied() {
         let params = Params { service, ..Params::default() };
         // Without a lease no write is late, but an update is lost all the same.
-        let bounds =
-            bounds(if params.profile().has_lease() { "overwritten" } else { "lost-update" });
+        let bounds = bounds(if params.resolve().setup().profile().has_lease() {
+            "overwritten"
+        } else {
+            "lost-update"
+        });
         let found = search(params, bounds);
         let run = found.counterexample.expect("there is such a run");
         assert_eq!(run.faults.len(), 1, "{service:?}");
-        assert!(bounds.property.is_in(&replayed(run)), "{service:?}");
+        assert!(bounds.property.is_in(&replayed(params, run)), "{service:?}");
     }
 }
 
@@ -88,22 +92,22 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
         let times = TIMES.iter().take(if kind == "cut" { 4 } else { TIMES.len() });
         for times in times {
             let link = format!("{service}&scenario={scenario}&{times}");
-            let params = (linked(&link)).checked().expect("it is possible");
+            let params = linked(&link).try_resolve().expect("it is possible");
             // With Redlock, some scenarios have more than one fault.
             if params.setup().faults.len() > 1 {
                 continue;
             }
-            let outcome = Outcome::of(params.setup());
+            let outcome = Outcome::of(*params.setup());
             for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
-                let mut search = Search::new(
+                let mut search = start_search(
                     &params,
                     Bounds { property: bad, max_faults: 1, kinds: kinds(kind) },
                 );
                 while search.advance(100)
-                    && search.findings().counterexample.is_none()
-                    && search.findings().states < 400_000
+                    && search.result().counterexample.is_none()
+                    && search.result().states < 400_000
                 {}
-                let found = search.findings();
+                let found = search.result();
                 assert!(found.counterexample.is_some(), "{link} {bad:?}: {found:?}");
                 shown += 1;
             }
@@ -129,7 +133,7 @@ fn with_fencing_an_update_can_be_lost_and_with_marked_reads_none() {
         let bounds = Bounds::default();
         let run = search(fenced, bounds).counterexample.expect("there is such a run");
         assert_eq!(run.faults.len(), 1, "{service:?}");
-        assert!(replayed(run).lost_updates > 0, "{service:?}");
+        assert!(replayed(fenced, run).lost_updates > 0, "{service:?}");
         let marked = Params { fence_reads: true, ..fenced };
         assert_eq!(search(marked, bounds).counterexample, None, "{service:?}");
         let two = Bounds { max_faults: 2, kinds: kinds("pause.delay"), ..bounds };
@@ -156,7 +160,7 @@ fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
         let run = found.counterexample.expect("there is such a run");
         let added = run.faults.len() - base.faults.len();
         assert_eq!(added, jumps, "{cuts}");
-        assert!(!replayed(run).lease_overlap.is_zero(), "{cuts}");
+        assert!(!replayed(base, run).lease_overlap.is_zero(), "{cuts}");
     }
 }
 
@@ -165,7 +169,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
     let cut = "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0";
     let wanted = bounds("double:1:restart");
     let run = search(linked(cut), wanted).counterexample.expect("there is such a run");
-    assert!(!replayed(run).lease_overlap.is_zero());
+    assert!(!replayed(linked(cut), run).lease_overlap.is_zero());
     let delayed = linked(&[cut, "&restart=delayed"].concat());
     assert_eq!(search(delayed, wanted).counterexample, None);
 }
@@ -191,9 +195,9 @@ fn only_one_client_may_rely_on_the_lock_unless_a_server_forgets_or_a_clock_is_wr
 #[test]
 fn no_service_loses_data_because_of_one_message() {
     for service in ServiceKind::ALL.iter().copied() {
-        let params = Params { service, ..Params::default() }.checked().expect("a possible run");
+        let params = Params { service, ..Params::default() }.try_resolve().expect("a possible run");
         for bad in ["double:1:lose", "overwritten:1:lose"] {
-            let found = Search::new(&params, bounds(bad)).finish();
+            let found = start_search(&params, bounds(bad)).finish();
             assert!(found.runs > 10, "{service:?}: {}", found.runs);
             assert_eq!(found.counterexample, None, "{service:?}, {bad}");
         }
@@ -222,7 +226,7 @@ fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
 fn a_naive_release_lets_two_clients_rely_on_the_lock_at_once() {
     let base = linked("service=redis&release=naive&clients=3&scenario=custom");
     let run = search(base, bounds("double:1:pause")).counterexample.expect("there is such a run");
-    assert!(!replayed(run).lease_overlap.is_zero());
+    assert!(!replayed(base, run).lease_overlap.is_zero());
 }
 
 #[test]
@@ -230,44 +234,45 @@ fn a_search_without_faults_tries_the_run_as_it_is() {
     let found = search(Params::default(), bounds("overlap:0"));
     assert_eq!((found.runs, found.counterexample), (1, None));
     let bad = linked("scenario=custom&faults=pause:A:work:8");
-    assert_eq!(search(bad, bounds("overwritten:3")).counterexample, Some(bad));
+    assert_eq!(search(bad, bounds("overwritten:3")).counterexample, Some(*bad.resolve().setup()));
 }
 
 #[test]
 fn a_search_leaves_out_the_faults_of_a_scenario_and_keeps_its_job() {
-    let found = search(linked("service=redis&scenario=overrun"), bounds("overwritten:0"));
+    let overrun = linked("service=redis&scenario=overrun");
+    let found = search(overrun, bounds("overwritten:0"));
     let run = found.counterexample.expect("A works for longer than its lease");
-    let link = Query { params: run, ..Query::default() }.print();
+    let link = overrun.resolve().query_for(&run).expect("a URL can express it");
     assert_eq!(link, "service=redis&scenario=custom&job=works");
     assert_eq!(search(linked("scenario=pause"), bounds("overwritten:0")).counterexample, None);
 }
 
 #[test]
 fn a_search_in_slices_finds_the_same_as_one_in_a_piece() {
-    let params = Params::default();
-    let whole = Search::new(&params, bounds("overwritten")).finish();
-    let mut search = Search::new(&params, bounds("overwritten"));
+    let params = Params::default().resolve();
+    let whole = start_search(&params, bounds("overwritten")).finish();
+    let mut search = start_search(&params, bounds("overwritten"));
     let mut last = 0.0;
     while search.advance(100) {
         let progress = search.progress();
         assert!(progress.faults == 0 || (last..=1.0).contains(&progress.part), "{progress:?}");
         last = progress.part;
     }
-    assert_eq!(search.findings(), whole);
+    assert_eq!(search.result(), whole);
     assert!(last > 0.9, "{last}");
 }
 
 #[test]
 fn progress_rises_all_the_way_and_is_not_far_ahead_of_the_work() {
-    let params = (linked("storage=fencing")).checked().expect("it is possible");
-    let all = Search::new(&params, bounds("overwritten:1")).finish().states;
-    let mut search = Search::new(&params, bounds("overwritten:1"));
+    let params = linked("storage=fencing").try_resolve().expect("it is possible");
+    let all = start_search(&params, bounds("overwritten:1")).finish().states;
+    let mut search = start_search(&params, bounds("overwritten:1"));
     let (mut last, mut at_a_third) = (0.0, None);
     while search.advance(20) {
         let SearchProgress { faults, part, .. } = search.progress();
         assert!(faults == 0 || (last..=1.0).contains(&part), "{part} after {last}");
         last = part;
-        if search.findings().states >= all / 3 {
+        if search.result().states >= all / 3 {
             at_a_third.get_or_insert(part);
         }
     }
@@ -304,9 +309,9 @@ fn a_search_adds_no_more_faults_than_a_run_can_have() {
     for (own, most) in [(14, 2), (15, 1), (16, 0)] {
         let list = vec!["pause:B:0:0.1"; own].join(",");
         let link = format!("scenario=custom&storage=fencing&faults={list}");
-        let params = (linked(&link)).checked().expect("it is possible");
+        let params = linked(&link).try_resolve().expect("it is possible");
         let wanted = bounds("late:4:delay");
-        let search = Search::new(&params, wanted);
+        let search = start_search(&params, wanted);
         assert_eq!(search.bounds().max_faults, most);
     }
 }

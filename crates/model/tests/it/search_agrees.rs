@@ -1,37 +1,36 @@
 //! Compares the search with trying all schedules one by one.
 
-use locksim_analysis::search::{Scope, Search, SearchAnswer, base};
-use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Start, Trace, World};
-use locksim_params::{Bounds, Kinds, Params, Query};
-use locksim_test_support::{A, any_setups, link, linked, sample, sweep};
+use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
+use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Setup, Start, Trace, World};
+use locksim_params::search::parse_kinds;
+use locksim_params::{Details, Resolved};
+use locksim_test_support::{A, any_setups, link, linked, resolved, sample, start_search, sweep};
 
 use crate::support::brute_force::{Tried, size, try_all};
 use crate::support::search_bases;
 
 /// A run with few steps.
-fn small(link: &str) -> Params {
-    let (query, notices) = Query::parse(&format!("scenario=custom&{link}"));
-    assert_eq!(notices, [], "{link}");
-    query.params.settled()
+fn small(link: &str) -> Resolved {
+    resolved(&format!("scenario=custom&{link}"))
 }
 
 /// Asserts that a search finds the smallest bad run, or none, just as trying all schedules does.
-fn assert_agree(link: &str, kinds: Kinds, most: u8) {
+fn assert_agree(link: &str, kinds: FaultKinds, most: u8) {
     assert_agree_on(small(link), kinds, most);
 }
 
-fn assert_agree_on(base: Params, kinds: Kinds, most: u8) {
-    let link = Query::from(base).print();
-    let given = base.checked().expect("the base is possible");
+fn assert_agree_on(base: Resolved, kinds: FaultKinds, most: u8) {
+    let link = base.print();
     let tried: Vec<Tried> = (0..=most).map(|faults| try_all(base, kinds, faults.into())).collect();
     for bad in Property::SEARCHABLE.iter().copied() {
         let bounds = Bounds { property: bad, max_faults: most, kinds };
-        let found = Search::new(&given, bounds).finish();
-        let smallest = found.counterexample.map(|params| {
-            let outcome = Outcome::of(params.checked().expect("what is found can be run").setup());
+        let found = start_search(&base, bounds).finish();
+        let smallest = found.counterexample.map(|found| {
+            let replayed = base.reproduce(&found).expect("what is found can be run");
+            let outcome = Outcome::of(*replayed.setup());
             assert!(bad.is_in(&outcome), "{link} {}: it does not go wrong", bounds.print());
-            let added = params.faults.len() - base.faults.len();
-            (added, size(params, added).expect("what was added begins"))
+            let added = found.faults.len() - base.setup().faults.len();
+            (added, size(found, added).expect("what was added begins"))
         });
         let best = tried
             .iter()
@@ -67,7 +66,7 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
         "service=shedlock&lease=1&retry=500&dbtime=on&storage=transaction",
         "service=consul&lockdelay=1&latency=0",
     ]) {
-        assert_agree(link, Kinds::ALL, 1);
+        assert_agree(link, FaultKinds::ALL, 1);
     }
 }
 
@@ -83,7 +82,7 @@ fn the_search_agrees_with_brute_force_for_two_faults() {
         ("service=kubernetes&lease=1&interval=0.5&work=0&latency=100", "delay.crash.revoke"),
         ("service=postgres&keepalive=1&work=0&latency=100", "delay.crash.failover"),
     ]) {
-        assert_agree(link, Kinds::read(kinds, '.').expect("these are kinds"), 2);
+        assert_agree(link, parse_kinds(kinds, '.').expect("these are kinds"), 2);
     }
 }
 
@@ -94,7 +93,7 @@ fn faults_that_the_run_has_stay_in_it() {
         "lease=2&latency=100&faults=pause:A:work:2,delay:B-storage:write:1",
         "lease=2&latency=100&faults=cut:A-service:1:2,failover:service:1",
     ]) {
-        assert_agree(link, Kinds::ALL, 1);
+        assert_agree(link, FaultKinds::ALL, 1);
     }
 }
 
@@ -112,49 +111,49 @@ fn a_search_counts_as_many_schedules_as_there_are() {
         "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
     ] {
         let base = small(link);
-        let params = base.checked().expect("the base is possible");
-        let kinds = Kinds::read("crash.jump.restart.failover", '.').expect("these are kinds");
+
+        let kinds = parse_kinds("crash.jump.restart.failover", '.').expect("these are kinds");
         let bounds = Bounds { property: Property::LateWrite, max_faults: 1, kinds };
         let is_write = |kind: &EventKind| {
             matches!(kind, EventKind::WriteAccepted { .. } | EventKind::WriteRejected { .. })
         };
-        let trace = Trace::of(params.setup());
+        let trace = Trace::of(*base.setup());
         let last = trace.events.iter().rfind(|event| is_write(&event.kind));
         let last = last.expect("somebody writes").at;
         let tried = try_all(base, kinds, 1).begun_by(last);
-        assert_eq!(Search::new(&params, bounds).finish().runs, 1 + tried, "{link}");
+        assert_eq!(start_search(&base, bounds).finish().runs, 1 + tried, "{link}");
     }
 }
 
 /// How many steps a run takes with the longest freeze of A, or without one. The search has no say.
-fn most_steps(given: &Params) -> usize {
-    let length = Scope::new(given, Bounds::default()).longest();
+fn most_steps(given: &Resolved) -> usize {
+    let length = given.search_space(Bounds::default()).max_duration();
     let freeze = Fault::pause(A, length).starting(Start::on(A, Anchor::Work));
-    let frozen =
-        Params { faults: given.setup().faults.with(freeze).expect("there is room"), ..*given };
-    let steps = |params: Params| {
-        let mut world = World::new(params.setup());
+    let setup = *given.setup();
+    let paused = setup.with_faults(setup.faults.with(freeze).expect("there is room"));
+    let steps = |setup: Setup| {
+        let mut world = World::new(setup);
         (0..).take_while(|_| world.step(&mut ())).count()
     };
-    steps(*given).max(steps(frozen))
+    steps(setup).max(steps(paused))
 }
 
 #[test]
 fn the_search_agrees_with_brute_force_with_every_key() {
     // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
     // The model checker covers such runs.
-    let is_small = |params: &Params| most_steps(params) <= 400;
-    for params in search_bases().filter(is_small).take(sweep::inputs(40)) {
-        assert_agree_on(params, Kinds::ALL, 1);
+    let is_small = |run: &Resolved| most_steps(run) <= 400;
+    for run in search_bases().filter(is_small).take(sweep::inputs(40)) {
+        assert_agree_on(run, FaultKinds::ALL, 1);
     }
 }
 
 #[test]
 fn the_write_of_a_second_attempt_can_be_delayed_too() {
     let link = "lease=2&renew=off&obey=on&again=on&faults=pause:A:work:3,crash:B:0";
-    assert_agree(link, Kinds::read("delay", '.').expect("a kind"), 1);
+    assert_agree(link, parse_kinds("delay", '.').expect("a kind"), 1);
     let bounds = Bounds::read("late:1:delay").expect("bounds");
-    assert!(Search::new(&(small(link)).settled(), bounds).finish().counterexample.is_some());
+    assert!(start_search(&small(link), bounds).finish().counterexample.is_some());
 }
 
 #[test]
@@ -163,11 +162,12 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
         "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
-    for params in sample(any_setups()).take(sweep::inputs(10_000)).chain([retried.params]) {
-        let outcome = Outcome::of(base(&params).setup());
+    for params in sample(any_setups()).take(sweep::inputs(10_000)).chain([*retried.params()]) {
+        let run = params.resolve();
+        let outcome = Outcome::of(run.search_base());
         for &bad in Property::SEARCHABLE {
             let found =
-                Search::new(&params, Bounds { property: bad, max_faults: 0, kinds: Kinds::ALL })
+                start_search(&run, Bounds { property: bad, max_faults: 0, kinds: FaultKinds::ALL })
                     .finish();
             assert_eq!(
                 found.counterexample.is_some(),
@@ -189,13 +189,13 @@ fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
         "workload=leader&service=postgres&interval=1&deadline=1&keepalive=2&work=1&latency=0",
         "workload=cron&service=shedlock&lease=1&every=2&hold=1&latency=0",
     ]) {
-        assert_agree(link, Kinds::ALL, 1);
+        assert_agree(link, FaultKinds::ALL, 1);
     }
 }
 
 #[test]
 fn a_search_that_has_spent_its_budget_does_not_say_no() {
-    let search = || Search::new(&linked("storage=conditional").params, Bounds::default());
+    let search = || start_search(&resolved("storage=conditional"), Bounds::default());
     assert_eq!(search().finish().answer(), SearchAnswer::No);
     let found = search().with_budget(1_000).finish();
     assert_eq!((found.answer(), found.states), (SearchAnswer::Incomplete, 1_000));

@@ -2,10 +2,10 @@
 
 use std::cell::Cell;
 
-use locksim_analysis::search::{Scope, Search, base};
-use locksim_model::{FaultKind, Outcome, Property, ServiceKind};
-use locksim_params::{Bounds, Kinds, Params, Query};
-use locksim_test_support::{custom_setups, setups, sweep};
+use locksim_model::search::{Bounds, FaultKinds};
+use locksim_model::{FaultKind, Outcome, Property, ServiceKind, Setup};
+use locksim_params::{Details, Params, Query, Resolved};
+use locksim_test_support::{custom_setups, resolved, setups, start_search, sweep};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
@@ -13,9 +13,9 @@ fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![1 => setups(), 3 => custom_setups(ServiceKind::ALL)]
 }
 
-fn any_kinds() -> impl Strategy<Value = Kinds> {
+fn any_kinds() -> impl Strategy<Value = FaultKinds> {
     let some = proptest::sample::subsequence(FaultKind::ALL, 1..=FaultKind::ALL.len());
-    some.prop_map(|kinds| kinds.iter().fold(Kinds::NONE, |all, kind| all.with(*kind, true)))
+    some.prop_map(|kinds| kinds.iter().fold(FaultKinds::NONE, |all, kind| all.with(*kind, true)))
 }
 
 prop_compose! {
@@ -32,8 +32,8 @@ prop_compose! {
 const STEPS: u64 = 45_000;
 
 /// Asserts that the faults that were added to a run are within the bounds.
-fn assert_within(bounds: Bounds, params: &Params, found: Params) -> Result<(), TestCaseError> {
-    let scope = Scope::new(params, bounds);
+fn assert_within(bounds: Bounds, run: &Resolved, found: Setup) -> Result<(), TestCaseError> {
+    let scope = run.search_space(bounds);
     let own = scope.base().faults;
     let added = found.faults.len() - own.iter().count();
     prop_assert!(added <= usize::from(bounds.max_faults));
@@ -42,7 +42,7 @@ fn assert_within(bounds: Bounds, params: &Params, found: Params) -> Result<(), T
         let is_tried = scope.faults().iter().any(|tried| {
             let is_shorter = tried.has_variable_length()
                 && fault.extent.is_like(tried.extent)
-                && fault.length() <= scope.longest();
+                && fault.length() <= scope.max_duration();
             tried.is_like(fault) && (tried.extent == fault.extent || is_shorter)
         });
         prop_assert!(bounds.kinds.contains(fault.kind) && is_tried, "{fault:?}");
@@ -59,23 +59,24 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
         TestRunner::new_with_rng(ProptestConfig::with_cases(sweep::inputs(1_000) as u32), random);
     let outcome = runner.run(&(any_setups(), any_bounds()), |(given, bounds)| {
         tried.set(tried.get() + 1);
-        let mut search = Search::new(&given, bounds);
+        let given = given.resolve();
+        let mut search = start_search(&given, bounds);
         search.advance(STEPS);
-        let findings = search.findings();
-        let (Some(params), Some(link)) = (findings.counterexample, findings.query()) else {
+        let Some(witness) = search.result().counterexample else {
             return Ok(());
         };
-        if params.faults != base(&given).faults {
+        let link = given.query_for(&witness).expect("a URL can express every counterexample");
+        if witness.faults != given.search_base().faults {
             found.set(found.get() + 1);
         }
         let (query, notices) = Query::parse(&link);
         prop_assert!(notices.is_empty(), "{link}: {notices:?}");
         prop_assert!(
-            bounds.property.is_in(&Outcome::of(query.params.settled().setup())),
+            bounds.property.is_in(&Outcome::of(*query.run().setup())),
             "{} {link}",
             bounds.print()
         );
-        assert_within(bounds, &given, params)
+        assert_within(bounds, &given, witness)
     });
     if let Err(failure) = outcome {
         panic!("{failure}\n{runner}");
@@ -86,10 +87,10 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
 
 #[test]
 fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), TestCaseError> {
-    let params = Query::parse("service=shedlock&scenario=custom").0.params.settled();
+    let run = resolved("service=shedlock&scenario=custom");
     let bounds = Bounds::read("double:1:jump").expect("bounds");
-    let found = Search::new(&params, bounds).finish().counterexample.expect("B sees it expired");
-    assert_within(bounds, &params, found)
+    let found = start_search(&run, bounds).finish().counterexample.expect("B sees it expired");
+    assert_within(bounds, &run, found)
 }
 
 proptest! {

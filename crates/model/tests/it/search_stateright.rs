@@ -1,31 +1,34 @@
 //! Compares the search with a model checker.
 
-use locksim_analysis::search::Search;
+use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{Duration, Property, ServiceKind};
-use locksim_params::{Bounds, Kinds, Params, Query, Scenario};
-use locksim_test_support::{seconds, sweep};
+use locksim_params::search::parse_kinds;
+use locksim_params::{Details, Params, Resolved, Scenario};
+use locksim_test_support::{resolved, seconds, start_search, sweep};
 
 use crate::support::model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
 use crate::support::{search_bases, services_and_policies};
 
 /// Asserts that both agree on whether some run goes wrong.
-fn assert_agree(params: Params, bounds: Bounds) -> Checked {
-    let found = Search::new(&params, bounds).finish().counterexample;
-    let checked = Schedules::new(params, bounds).check();
-    assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {:?}", &params);
+fn assert_agree(run: Resolved, bounds: Bounds) -> Checked {
+    let found = start_search(&run, bounds).finish().counterexample;
+    let checked = Schedules::new(&run, bounds).check();
+    assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {}", run.print());
     assert!(checked.states > 0);
     checked
 }
 
 /// What can go wrong in the workload of a setup.
-fn possible_in(params: &Params) -> Vec<Property> {
-    Property::SEARCHABLE.iter().copied().filter(|it| it.applies_to(params.workload)).collect()
+fn possible_in(run: &Resolved) -> Vec<Property> {
+    Property::SEARCHABLE
+        .iter()
+        .copied()
+        .filter(|it| it.applies_to(run.setup().workload.kind()))
+        .collect()
 }
 
-fn linked(link: &str) -> Params {
-    let (query, notices) = Query::parse(&["scenario=custom&", link].concat());
-    assert_eq!(notices, [], "{link}");
-    query.params.settled()
+fn linked(link: &str) -> Resolved {
+    resolved(&["scenario=custom&", link].concat())
 }
 
 #[test]
@@ -43,15 +46,15 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
         let quick = match params.service {
             ServiceKind::Kubernetes | ServiceKind::Consul => Params {
                 latency: Duration::ZERO,
-                interval: Some(quick.profile().finite_lease() / 2),
+                interval: Some(quick.resolve().setup().profile().finite_lease() / 2),
                 ..quick
             },
             _ => quick,
         };
         let given =
-            Params { scenario: Scenario::Custom, ..quick }.checked().expect("it is possible");
+            Params { scenario: Scenario::Custom, ..quick }.try_resolve().expect("it is possible");
         for bad in possible_in(&given) {
-            assert_agree(given, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+            assert_agree(given, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
         }
     }
 }
@@ -66,7 +69,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
     ]) {
-        let kinds = Kinds::read(kinds, '.').expect("these are kinds");
+        let kinds = parse_kinds(kinds, '.').expect("these are kinds");
         for bad in possible_in(&linked(link)) {
             assert_agree(linked(link), Bounds { property: bad, max_faults: 2, kinds });
         }
@@ -88,10 +91,10 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (number, params) in search_bases().take(sweep::inputs(25)).enumerate() {
-        let possible = possible_in(&params);
+    for (number, run) in search_bases().take(sweep::inputs(25)).enumerate() {
+        let possible = possible_in(&run);
         let bad = possible[number % possible.len()];
-        assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+        assert_agree(run, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
     }
 }
 
@@ -103,9 +106,9 @@ fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
     ]) {
-        let params = linked(link);
-        for bad in possible_in(&params) {
-            assert_agree(params, Bounds { property: bad, max_faults: 1, kinds: Kinds::ALL });
+        let run = linked(link);
+        for bad in possible_in(&run) {
+            assert_agree(run, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
         }
     }
 }

@@ -63,7 +63,7 @@ fn etcd_renews_no_lease_at_exactly_its_ttl_though_it_is_not_revoked_yet() {
 fn a_service_without_tokens_cannot_have_fencing() {
     for &service in with_values() {
         let params = Params { service, storage: Policy::Fencing, ..Params::default() };
-        assert_eq!(params.checked(), None);
+        assert_eq!(params.try_resolve(), None);
         let trace = run(Params { service, ..Params::default() });
         assert!(writes(&trace).iter().all(|(write, _)| write.token.is_none()), "{service:?}");
     }
@@ -73,11 +73,11 @@ fn a_service_without_tokens_cannot_have_fencing() {
 fn a_storage_can_compare_lock_values_only_where_there_are_any() {
     for &service in with_tokens() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };
-        assert_eq!(params.checked(), None);
+        assert_eq!(params.try_resolve(), None);
     }
     for &service in with_values() {
         let params = Params { service, storage: Policy::Value, ..Params::default() };
-        assert!(params.checked().is_some(), "{service:?}");
+        assert!(params.try_resolve().is_some(), "{service:?}");
     }
 }
 
@@ -102,14 +102,14 @@ fn a_service_may_grant_another_lease_than_was_asked_for() {
     ] {
         let granted = millis(granted);
         assert_eq!(
-            params.checked().map(|given| given.setup().granted_lease()),
+            params.try_resolve().map(|given| given.setup().granted_lease()),
             Some(granted),
             "{params:?}"
         );
         assert_eq!(acquired(&run(params), A).2, Time::ZERO + granted, "{params:?}");
     }
     for service in [ServiceKind::Redis, ServiceKind::Redlock, ServiceKind::Chubby] {
-        let given = Params { service, ..etcd(500) }.checked();
+        let given = Params { service, ..etcd(500) }.try_resolve();
         assert_eq!(given.map(|given| given.setup().granted_lease()), Some(millis(500)));
     }
 }

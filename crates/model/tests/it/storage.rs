@@ -13,7 +13,7 @@ use proptest::prelude::*;
 
 /// The same setup with another storage.
 fn with(params: Params, storage: Policy, mark: bool) -> Option<Params> {
-    Params { storage, fence_reads: mark, ..params }.checked()
+    Params { storage, fence_reads: mark, ..params }.try_resolve().map(|run| *run.params())
 }
 
 /// Whether a single Redis may hand out a token twice: it has forgotten its counter.
@@ -21,12 +21,12 @@ fn tokens_may_repeat(params: &Params) -> bool {
     let forgets =
         |kind| matches!(kind, FaultKind::Failover | FaultKind::Split | FaultKind::Restart);
     params.service == ServiceKind::Redis
-        && params.setup().faults.iter().any(|fault| forgets(fault.kind))
+        && params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind))
 }
 
 /// Whether a careless renewal sets an expired key again. The newer holder then has the older token.
 fn revives_key(trace: &Played) -> bool {
-    let (params, mut judge) = (trace.params, Judge::default());
+    let (params, mut judge) = (trace.params(), Judge::default());
     (params.service, params.extend) == (ServiceKind::Redis, RenewMode::Naive)
         && trace.events.iter().any(|event| {
             judge.observe(*event);
@@ -41,7 +41,7 @@ proptest! {
     fn with_conditional_writes_no_update_is_ever_lost(
         params in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let trace = Trace::of(with(params, Policy::Conditional, false).expect("always possible").setup());
+        let trace = Trace::of(*with(params, Policy::Conditional, false).expect("always possible").resolve().setup());
         prop_assert_eq!(trace.outcome.lost_updates, 0);
     }
 
@@ -80,7 +80,7 @@ proptest! {
     ) {
         let sequencer = locksim_params::SequencerCheck::Checked;
         let params = Params { storage: Policy::Fencing, sequencer, ..given };
-        let trace = Trace::of(params.checked().expect("Chubby has sequencers").setup());
+        let trace = Trace::of(*params.try_resolve().expect("Chubby has sequencers").setup());
         prop_assert_eq!((trace.outcome.late_accepted, trace.outcome.lost_updates), (0, 0));
     }
 

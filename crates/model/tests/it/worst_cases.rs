@@ -1,6 +1,6 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
-use locksim_analysis::limits::Limits;
+use locksim_model::limits::Limits;
 use locksim_model::{Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time};
 use locksim_params::{Keyword, Params, Query};
 use locksim_test_support::{
@@ -24,38 +24,39 @@ fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, P
 }
 
 fn leader(link: &str) -> Params {
-    linked(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params
+    *linked(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params()
 }
 
 #[test]
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
     let services = ServiceKind::WORDS.iter().map(|word| format!("service={word}&retry=2000"));
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
-        let limits = Limits::of(&(lock).settled());
+        let limits = Limits::of(lock.resolve().setup());
         let length = |limit| tried_length(limit).expect("there is a limit");
         let outages =
-            limits.outages.iter().filter_map(|(form, it)| Some(form.lasting(tried_length(*it)?)));
+            limits.outages.iter().filter_map(|it| Some(it.form.lasting(tried_length(it.limit)?)));
         // What holds for the worst form has to hold for each, also for one that the limits leave out.
-        let worst = tried_length(limits.outage().1).into_iter();
+        let worst = tried_length(limits.worst_outage().limit).into_iter();
         let of_any_form =
             worst.flat_map(|length| OutageForm::ALL.iter().map(move |it| it.lasting(length)));
         for fault in
-            [Fault::pause(A, length(limits.freeze))].into_iter().chain(outages).chain(of_any_form)
+            [Fault::pause(A, length(limits.pause))].into_iter().chain(outages).chain(of_any_form)
         {
             for (_, trace) in runs(lock, fault, 1_000) {
-                assert!(!costs_the_lock(&trace), "{}", link(&trace.params));
+                assert!(!costs_the_lock(&trace), "{}", link(trace.params()));
             }
         }
-        let worst = Params { unlucky: false, ..limits.takeover.witness };
+        let witness = lock.resolve().reproduce(&limits.failover.witness).expect("it has a URL");
+        let worst = Params { unlucky: false, ..*witness.params() };
         let Some(&Fault { start: Start::At(crash), .. }) = worst.faults.iter().next() else {
             panic!("no crash")
         };
         let at_worst_moment = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
         for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_moment) {
             assert!(
-                acquired(&trace, B).0 <= crash + length(limits.takeover),
+                acquired(&trace, B).0 <= crash + length(limits.failover),
                 "{}",
-                link(&trace.params)
+                link(trace.params())
             );
         }
     }
@@ -64,7 +65,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
 #[test]
 fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
     let lock = leader("service=kubernetes");
-    let longest = Limits::of(&lock).takeover.length.expect("B takes over");
+    let longest = Limits::of(lock.resolve().setup()).failover.duration.expect("B takes over");
     assert!((millis(23_800)..millis(24_100)).contains(&longest), "{longest}");
 }
 
@@ -83,7 +84,7 @@ fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_wit
             assert!(
                 (seconds(least)..=seconds(most)).contains(&wait),
                 "{wait} {}",
-                link(&trace.params)
+                link(trace.params())
             );
         }
     }
@@ -137,11 +138,14 @@ const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
 /// Whether a leader of client-go freezes while it waits for the answer to a renewal. That takes one
 /// moment in a thousand, and was measured by itself.
 fn freezes_in_renewal(begins: Time, trace: &Played) -> bool {
-    let params = trace.params;
+    let setup = &trace.setup;
     let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Extended { .. });
-    let due =
-        trace.events.iter().rfind(is_renewed).map(|it| it.at + params.interval_for(params.lease));
-    params.profile().is_timed_by_waiters()
+    let due = trace
+        .events
+        .iter()
+        .rfind(is_renewed)
+        .map(|it| it.at + setup.nominal_interval(setup.granted_lease()));
+    setup.profile().is_timed_by_waiters()
         && has(trace, |kind| matches!(kind, EventKind::Paused { .. }))
         && due.is_some_and(|due| due < begins)
 }

@@ -98,3 +98,17 @@ impl Params {
         })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_rule_is_about_a_field_of_its_library() {
+        for library in Library::all() {
+            for Rule { key, .. } in (library.settings.rules)(&library.id.params()) {
+                assert!(library.fields.iter().any(|field| field.key == key), "{}", key.name);
+            }
+        }
+    }
+}

@@ -22,9 +22,10 @@ fn any_setup() -> impl Strategy<Value = Params> {
 /// The events of a run. If no lease of its service depends on a wall clock, it leaves out how such
 /// clocks are set.
 fn happenings(query: &Query) -> Vec<Event> {
-    let mut events = Trace::of(query.params.settled().setup()).events;
+    let setup = *query.params.resolve().setup();
+    let mut events = Trace::of(setup).events;
     let is_set = |kind| matches!(kind, EventKind::Jumped { .. } | EventKind::Slewed { .. });
-    if !query.params.profile().has_values {
+    if !setup.profile().has_values {
         events.retain(|event| !is_set(event.kind));
     }
     events
@@ -44,7 +45,7 @@ proptest! {
         prop_assert!(link.len() <= LONGEST_PRINTED, "{}", link);
         let (again, notices) = Query::parse(&link);
         prop_assert_eq!(notices, Vec::new(), "{}", &link);
-        prop_assert_eq!(again, query, "{}", &link);
+        prop_assert_eq!(*again, query, "{}", &link);
         prop_assert_eq!(again.print(), link);
     }
 }
@@ -74,9 +75,9 @@ proptest! {
             if offered.other().is_none() {
                 continue;
             }
-            prop_assert_eq!(offered.params.settled(), run, "{:?}", against);
+            prop_assert_eq!(*offered.params.resolve().params(), run, "{:?}", against);
             let swapped = locksim_params::swapped(&offered).expect("there are two");
-            prop_assert_eq!(swapped.setup(), offered.other().expect("there are two").setup());
+            prop_assert_eq!(*swapped.params.resolve().setup(), *offered.other().expect("there are two").params.resolve().setup());
             let back = locksim_params::swapped(&swapped).expect("there are two");
             prop_assert_eq!(happenings(&back), happenings(&offered), "{:?}", against);
         }
@@ -300,7 +301,7 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
         ("compare=storage:fencing", &schema::T, "3", "t=3&compare=storage:fencing"),
         ("", &schema::LEASE, "7", "lease=7"),
     ] {
-        let (mut query, _) = Query::parse(link);
+        let mut query = *Query::parse(link).0;
         query.set(key, key.kind.parse(value).expect("the value is possible"));
         assert_eq!(query.print(), changed, "{link} {}={value}", key.name);
     }
@@ -308,7 +309,7 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
 
 #[test]
 fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
-    let (mut query, _) = Query::parse("compare=storage:fencing;lease:6");
+    let mut query = *Query::parse("compare=storage:fencing;lease:6").0;
     let (changed, _) = Query::parse("scenario=custom&lease=7&faults=pause:A:work~0.3:9");
     query.turn_into(changed.params);
     assert_eq!(
@@ -319,7 +320,7 @@ fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
 
 #[test]
 fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
-    let (mut query, _) = Query::parse("compare=storage:fencing");
+    let mut query = *Query::parse("compare=storage:fencing").0;
     let service = |query: &mut Query, word| query.set(&schema::SERVICE, Value::Word(word));
     service(&mut query, "redlock");
     service(&mut query, "chubby");
@@ -328,8 +329,8 @@ fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
 
 #[test]
 fn a_lease_that_an_answer_names_is_set_in_both_runs() {
-    let mut query = Query::parse("compare=storage:fencing&ask=lease").0;
+    let mut query = *Query::parse("compare=storage:fencing&ask=lease").0;
     let lease = Duration::from_secs(6);
-    query.turn_into(Params { lease, ..query.params.settled() });
+    query.turn_into(Params { lease, ..*query.params.resolve().params() });
     assert_eq!(query.print(), "lease=6&ask=lease&compare=storage:fencing");
 }

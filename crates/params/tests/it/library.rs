@@ -21,7 +21,12 @@ fn every_field_reads_what_it_prints_and_explains_nonsense() {
         let params = library.id.params();
         for field in library.fields.iter().filter(|it| it.applies(&params)) {
             let again = field.enter(&field.print(&params), &params).expect(field.name);
-            assert_eq!(again.setup().profile(), params.setup().profile(), "{}", field.name);
+            assert_eq!(
+                again.resolve().setup().profile(),
+                params.resolve().setup().profile(),
+                "{}",
+                field.name
+            );
             assert_eq!(field.print(&again), field.print(&params));
             for nonsense in
                 ["", "x", "-1", "PT", "PT5", "P1M", "1h30", "ptä", "30,000", "99999999999999999999"]
@@ -50,23 +55,20 @@ fn a_comparison_keeps_the_library_of_each_run_when_it_is_swapped() {
     let both = query("library=curator&workload=leader&scenario=failover&compare=service:etcd");
     let swap = |it: &Query| query(&swapped(it).expect("there are two runs").print());
     assert!(both.print().ends_with("compare=service:etcd"), "{}", both.print());
-    assert_eq!(swap(&swap(&both)).setup(), both.setup());
+    assert_eq!(swap(&swap(&both)).run().setup(), both.run().setup());
 }
 
 fn with(library: &Library, keys: &[&str]) -> Params {
-    query(&format!("library={}&{}", library.id.word(), keys.join("&"))).params.settled()
+    *query(&format!("library={}&{}", library.id.word(), keys.join("&"))).run().params()
 }
 
 #[test]
 fn each_entry_is_in_its_place_and_names_only_keys_of_links() {
     for &id in LibraryId::ALL {
         let library = id.entry();
-        assert_eq!((library.id, with(library, &[library.defaults])), (id, id.params().settled()));
+        assert_eq!((library.id, with(library, &[])), (id, *id.params().resolve().params()));
         for field in library.fields {
-            assert!(KEYS.iter().any(|key| key.name == field.key), "{}", field.name);
-        }
-        for rule in library.rules {
-            assert!(library.fields.iter().any(|field| field.key == rule.key), "{}", rule.key);
+            assert!(KEYS.contains(&field.key), "{}", field.name);
         }
     }
 }
@@ -94,8 +96,9 @@ fn each_usage_prints_its_own_code_with_all_values_and_nothing_of_the_harness() {
 fn each_remedy_of_an_entry_makes_its_problem_smaller() {
     for library in Library::all() {
         for remedy in library.remedies {
-            let [before, after] = [&[remedy.problem][..], &[remedy.problem, remedy.change]]
-                .map(|keys| Outcome::of(library.id.with(&keys.join("&")).setup()));
+            let change = remedy.change_query();
+            let [before, after] = [&[remedy.problem][..], &[remedy.problem, &change]]
+                .map(|keys| Outcome::of(*library.id.with(&keys.join("&")).resolve().setup()));
             let does_more = after.idle < before.idle || after.accepted > before.accepted;
             let is_busier = after.class() == before.class() && does_more;
             assert!(after.class() > before.class() || is_busier, "{}: {after:?}", remedy.name);

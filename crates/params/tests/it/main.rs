@@ -6,3 +6,4 @@ mod presets;
 mod queries;
 mod scenarios;
 mod versions;
+mod witnesses;

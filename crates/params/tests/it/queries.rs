@@ -21,7 +21,7 @@ fn check(text: &str) -> Result<(), TestCaseError> {
     prop_assert!(needs_no_escaping(&printed), "{}", printed);
     let (again, notices) = Query::parse(&printed);
     prop_assert_eq!(notices, Vec::new(), "{}", &printed);
-    prop_assert_eq!(again.params.settled(), query.params.settled(), "{}", &printed);
+    prop_assert_eq!(again.run(), query.run(), "{}", &printed);
     prop_assert_eq!(again.view, query.view, "{}", &printed);
     prop_assert_eq!(again.print(), printed, "a printed query is the shortest");
     Ok(())
@@ -177,7 +177,7 @@ proptest! {
         let query = Query { params: given, view };
         let (again, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());
-        prop_assert_eq!(again.params.settled(), given);
+        prop_assert_eq!(*again.run().params(), given);
         prop_assert_eq!(again.view, query.view);
         check(&query.print())?;
     }
@@ -332,7 +332,7 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
             "{said}"
         );
         assert!(query.print().contains(&["&", left].concat()), "{link}: {}", query.print());
-        Trace::of(query.params.settled().setup());
+        Trace::of(*query.run().setup());
     }
 }
 
@@ -345,7 +345,7 @@ fn many_mistakes_in_faults_give_only_a_few_notices() {
         let (query, notices) = Query::parse(&text);
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());
-        Trace::of(query.params.settled().setup());
+        Trace::of(*query.run().setup());
     }
 }
 

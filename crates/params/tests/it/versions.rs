@@ -74,7 +74,7 @@ fn meaning(link: &str) -> String {
     }
     let compared = query.other().map(|other| other.print()).unwrap_or_default();
     writeln!(text, "  compare = {compared}").expect("a string takes everything");
-    let outcome = Outcome::of(query.params.settled().setup());
+    let outcome = Outcome::of(*query.run().setup());
     let ended = outcome.class().word();
     let stored = outcome.stored.map(|client| client.to_string()).unwrap_or_default();
     writeln!(text, "  ends {ended}, stored {stored}").expect("a string takes everything");

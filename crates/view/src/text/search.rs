@@ -279,7 +279,7 @@ pub fn bounds_in_short(space: &SearchSpace) -> String {
 mod tests {
     use locksim_model::search::Search;
     use locksim_model::{Outcome, OutcomeClass, ServiceKind};
-    use locksim_params::{Details, Query, faults};
+    use locksim_params::{Details, Params, Query, faults};
 
     use super::*;
 
@@ -302,9 +302,9 @@ mod tests {
     #[test]
     fn what_was_looked_for_may_be_no_worse_than_a_risk() {
         let link = "scenario=normal&storage=fencing";
-        let bad = told(link, "overlap:1").bad.expect("a pause is longer than a lease");
-        let params = Query::parse(&bad.run.print()).0.params.settled();
-        assert_eq!(Outcome::of(params.setup()).class(), bad.class);
+        let bad = told(link, "overlap:1").counterexample.expect("a pause is longer than a lease");
+        let query = Query::parse(&bad.run.print()).0;
+        assert_eq!(Outcome::of(*query.run().setup()).class(), bad.class);
         assert_eq!(bad.class, OutcomeClass::AtRisk);
     }
 
@@ -370,7 +370,7 @@ mod tests {
     #[test]
     fn every_kind_of_fault_can_be_told() {
         let params = Params { service: ServiceKind::Redlock, ..Params::default() };
-        let given = params.checked().expect("a possible run");
+        let given = *params.try_resolve().expect("a possible run").setup();
         let list = "pause:A:write:2,crash:B:0.25,cut:A-service:1:3,cut:B-redis2:1,jump:redis3:2:6,\
                     crash:redis1:2:0.1,delay:A-storage:write:4,failover:service:1,back:A:1:6,\
                     split:A:1:10";

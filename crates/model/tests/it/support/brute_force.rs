@@ -1,12 +1,12 @@
 //! All schedules of faults, tried one by one: each is a list of faults that is run from the
 //! beginning. Nothing is shared, and nothing is skipped.
 
-use locksim_analysis::search::Scope;
+use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{
     Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, GaveUp,
-    Observer, Outcome, Property, ServiceKind, Start, Time, Trial, World,
+    Observer, Outcome, Property, Service, Setup, Start, Time, Trial, World,
 };
-use locksim_params::{Bounds, ClockSetting, Kinds, Params, ranges};
+use locksim_params::{Params, Resolved, ranges};
 
 /// The size of a schedule: the sum of the lengths of its faults, and when each begins.
 pub type Size = (Duration, Vec<Time>);
@@ -38,20 +38,20 @@ impl Tried {
 }
 
 /// The size of the first `added` faults of a run, or `None` if one of them does not begin.
-pub fn size(params: Params, added: usize) -> Option<Size> {
+pub fn size(setup: Setup, added: usize) -> Option<Size> {
     let mut record = Record::default();
-    let mut world = World::new(params.checked().expect("the schedule is possible").setup());
+    let mut world = World::new(setup);
     while world.step(&mut record) {}
     let mut begun: Vec<Time> =
         record.begun.iter().filter(|(number, _)| *number < added).map(|(_, at)| *at).collect();
     begun.sort();
-    let faults = params.faults.iter().take(added);
+    let faults = setup.faults.iter().take(added);
     let length = faults.fold(Duration::ZERO, |sum, fault| sum + extent(fault));
     (begun.len() == added).then_some((length, begun))
 }
 
 /// Tries all schedules that add exactly this many faults of these kinds to the base.
-pub fn try_all(base: Params, kinds: Kinds, faults: usize) -> Tried {
+pub fn try_all(base: Resolved, kinds: FaultKinds, faults: usize) -> Tried {
     let mut all = All { base, kinds, tried: Tried::default() };
     all.go_on(&[], Time::ZERO, faults);
     all.tried
@@ -67,8 +67,8 @@ struct Added {
 }
 
 struct All {
-    base: Params,
-    kinds: Kinds,
+    base: Resolved,
+    kinds: FaultKinds,
     tried: Tried,
 }
 
@@ -120,16 +120,17 @@ impl Observer for Record {
 }
 
 impl All {
-    fn setup(&self, added: &[Added]) -> Params {
-        let own = self.base.faults;
+    fn setup(&self, added: &[Added]) -> Setup {
+        let own = self.base.setup().faults;
         let faults = added.iter().map(|added| added.fault).chain(own.iter().copied());
         let faults = FaultList::of(faults).expect("there is room");
-        Params { faults, ..self.base }.checked().expect("the schedule is possible")
+        let run = Params { faults, ..*self.base.params() }.try_resolve();
+        *run.expect("the schedule is possible").setup()
     }
 
     fn record(&self, added: &[Added]) -> Record {
         let mut record = Record::default();
-        let mut world = World::new(self.setup(added).setup());
+        let mut world = World::new(self.setup(added));
         while world.step(&mut record) {
             if record.times.last() != Some(&world.now()) {
                 record.times.push(world.now());
@@ -145,7 +146,7 @@ impl All {
             return;
         }
         let record = self.record(added);
-        let longest = self.scope().longest();
+        let longest = self.scope().max_duration();
         // The first fault without an end ends at every later time of the run.
         for (number, one) in added.iter().enumerate().filter(|(_, one)| one.is_open) {
             let Some((_, begun)) = record.begun.iter().find(|(index, _)| *index == number) else {
@@ -242,13 +243,13 @@ impl All {
         if added.len() > 1 && !(self.begins_at_steps(added) && self.ends_at_steps(added)) {
             return;
         }
-        let params = self.setup(added);
+        let setup = self.setup(added);
         // If a fault does not begin, this is a schedule with one fault fewer.
-        let Some(size) = size(params, added.len()) else {
+        let Some(size) = size(setup, added.len()) else {
             return;
         };
         self.tried.begun.push(size.1.last().copied().unwrap_or_default());
-        let outcome = Outcome::of(params.setup());
+        let outcome = Outcome::of(setup);
         for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
             let best = &mut self.tried.best[bad as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
@@ -257,20 +258,21 @@ impl All {
         }
     }
 
-    fn scope(&self) -> Scope {
-        Scope::new(&self.setup(&[]), Bounds::default())
+    fn scope(&self) -> SearchSpace {
+        self.base.search_space(Bounds::default())
     }
 
     /// All that can begin. It leaves out no clock that can be set, even if the search does.
     fn faults(&self, longest: Duration) -> Vec<Fault> {
-        let (params, scope) = (self.setup(&[]), self.scope());
+        let (setup, scope) = (self.base.setup(), self.scope());
         let by_wall_clock =
-            self.base.profile().has_values || self.base.service == ServiceKind::ShedLock;
-        let has_clocks = by_wall_clock || self.base.clock == ClockSetting::Slew;
-        let by_clients = self.base.service == ServiceKind::ShedLock && !self.base.dbtime;
+            setup.profile().has_values || matches!(setup.service, Service::ShedLock(_));
+        let has_clocks = by_wall_clock || setup.slew.is_some();
+        let by_clients =
+            matches!(setup.service, Service::ShedLock(_)) && !self.base.params().dbtime;
         let mut faults = Vec::new();
         for kind in self.kinds.iter() {
-            for target in params.setup().targets(kind) {
+            for target in setup.targets(kind) {
                 let is_within_bounds = match kind {
                     FaultKind::Delay => target.writer().is_some(),
                     FaultKind::Jump => has_clocks && target.client().is_some() == by_clients,

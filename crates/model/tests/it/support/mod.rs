@@ -3,28 +3,30 @@
 pub mod brute_force;
 pub mod model_checker;
 
-use locksim_analysis::search::Scope;
+use locksim_model::search::Bounds;
 use locksim_model::{ClientId, EventKind, Policy, ServiceKind, Time, Trace, WorkloadKind};
-use locksim_params::{Bounds, Key, Params};
+use locksim_params::{Key, Params, Resolved};
 use locksim_test_support::{PROMPT, at, first, sample, seconds, small_setups_with};
 
 /// Random runs with every key that are short enough for a search without shortcuts.
-pub fn search_bases() -> impl Iterator<Item = Params> {
+pub fn search_bases() -> impl Iterator<Item = Resolved> {
     // A search leaves out the fault of a scenario, and with it the form of an outage.
     // `search_agrees.rs` has links of its own for the keys of libraries.
     let is_drawn = |key: &Key| !["down", "maxsession", "tries", "once"].contains(&key.name);
-    let bases =
-        sample(small_setups_with(is_drawn)).map(|params| locksim_analysis::search::base(&params));
+    let bases = sample(small_setups_with(is_drawn)).map(|params| {
+        let run = params.resolve();
+        run.to_custom().edit(|it| it.faults = run.search_base().faults)
+    });
     // A job or a leader goes on working during a fault, so its faults have to be short too.
-    let is_brief = |params: &Params| {
+    let is_brief = |run: &Resolved| {
         // The same goes for services whose takeover takes many steps.
-        let longest = Scope::new(params, Bounds::default()).longest();
-        params.workload == WorkloadKind::Update
-            && (PROMPT.contains(&params.service) || longest <= seconds(15))
-            || params.jitter.is_zero() && longest <= seconds(10)
+        let (setup, longest) = (run.setup(), run.search_space(Bounds::default()).max_duration());
+        setup.workload.kind() == WorkloadKind::Update
+            && (PROMPT.contains(&setup.service.kind()) || longest <= seconds(15))
+            || setup.jitter.is_zero() && longest <= seconds(10)
     };
-    bases.filter(is_brief).filter(|params| {
-        let trace = Trace::of(params.setup());
+    bases.filter(is_brief).filter(|run| {
+        let trace = Trace::of(*run.setup());
         trace.events.len() < 50 && trace.end < at(600_000)
     })
 }

@@ -5,9 +5,11 @@
 //! running world, and the judge. A mistake in these would be in both and go unnoticed here.
 //! `brute_force.rs` runs its faults from lists instead.
 
-use locksim_analysis::search::Scope;
-use locksim_model::{ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Time, World};
-use locksim_params::{Bounds, Params};
+use locksim_model::search::Bounds;
+use locksim_model::{
+    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Setup, Time, World,
+};
+use locksim_params::Resolved;
 use stateright::{Checker, HasDiscoveries, Model};
 
 /// Links and bounds with which nothing goes wrong, so that both have to search to the end.
@@ -24,7 +26,7 @@ pub const GOES_WRONG: [(&str, &str); 2] = [
 
 /// All runs of a setup with some faults more.
 pub struct Schedules {
-    base: Params,
+    base: Setup,
     bounds: Bounds,
     faults: Vec<Fault>,
 }
@@ -82,8 +84,8 @@ pub struct Checked {
 
 impl Schedules {
     /// The runs with at most so many faults as the bounds say.
-    pub fn new(base: Params, bounds: Bounds) -> Schedules {
-        Schedules { base, bounds, faults: Scope::new(&base, bounds).faults() }
+    pub fn new(run: &Resolved, bounds: Bounds) -> Schedules {
+        Schedules { base: *run.setup(), bounds, faults: run.search_space(bounds).faults() }
     }
 
     /// Has all of them checked by one thread, depth first, until one is found that goes wrong.
@@ -116,7 +118,7 @@ impl Model for Schedules {
     type Action = Action;
 
     fn init_states(&self) -> Vec<State> {
-        let world = World::new(self.base.setup());
+        let world = World::new(self.base);
         let place = world.next_at().map(Place::Step);
         let judge = Judge::default();
         let (begun, open, at_write, taken) = (0, Vec::new(), Vec::new(), 0);

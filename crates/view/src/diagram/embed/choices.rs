@@ -129,7 +129,7 @@ mod tests {
     fn a_figure_is_called_after_its_run_unless_it_has_a_title() {
         let run = run("service=redlock&scenario=clock-jump");
         let usual = Choices::new(Host::Iframe);
-        let called = |title: &str| Choices { title: title.into(), ..usual.clone() }.name(&run);
+        let called = |title: &str| Choices { title: title.into(), ..usual.clone() }.name(run.run());
         assert_eq!(called(" "), "Redlock: a clock jumps ahead");
         assert_eq!(called(" A \n lock\tfails "), "A lock fails");
     }

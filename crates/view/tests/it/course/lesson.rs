@@ -10,7 +10,7 @@ use crate::support::Analyze as _;
 use crate::support::layout::flaw;
 
 fn words(link: &str, width: f64, form: Form) -> Vec<String> {
-    let shapes = draw(&Run::of(linked(link).params), &View::still(width, form)).shapes;
+    let shapes = draw(&Run::of(&linked(link).resolved), &View::still(width, form)).shapes;
     shapes
         .into_iter()
         .filter_map(|it| if let Shape::Text(it) = it { Some(it.words) } else { None })
@@ -144,7 +144,7 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
 #[test]
 fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
     for params in sample(any_setups()).take(sweep::inputs(1_000)) {
-        let run = Run::of(params);
+        let run = Run::of(&params.resolve());
         // Without latency, reads and writes share an instant.
         for read in run.reads.iter().filter(|_| !params.latency.is_zero()) {
             let stored = run.saved.iter().rfind(|saved| saved.at <= read.served);
@@ -161,7 +161,7 @@ fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
 #[test]
 fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
     for params in sample(any_setups()).take(sweep::inputs(300)) {
-        let run = Run::of(params);
+        let run = Run::of(&params.resolve());
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Form::Wide));
         for &subject in Subject::ALL {
             let from = Question::new(&run, Quiz { subject, at: None }).puzzle.hidden_from;

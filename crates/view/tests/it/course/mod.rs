@@ -5,8 +5,8 @@ mod lesson;
 mod veil;
 
 use locksim_model::{Ended, EventKind, Outcome};
-use locksim_params::Query;
-use locksim_test_support::{A, has, run};
+use locksim_params::{Query, ResolvedQuery};
+use locksim_test_support::{A, Played, has};
 use locksim_view::course::{EXERCISES, Exercise, Goal, Grade, Grading};
 use locksim_view::diagram::{Place, Scene};
 
@@ -25,8 +25,8 @@ fn solutions() -> Vec<&'static str> {
 #[test]
 fn every_start_keeps_the_rules_and_fails() {
     for (number, exercise) in (1..).zip(EXERCISES) {
-        assert_ne!(Query::parse(exercise.start).0, Query::default());
-        assert_eq!(exercise.broken_rule(&Query::parse(exercise.start).0), None);
+        assert_ne!(*Query::parse(exercise.start).0, Query::default());
+        assert_eq!(exercise.broken_rule(Query::parse(exercise.start).0.run()), None);
         let start = grade(&format!("exercise={number}&{}", exercise.start));
         assert!(!start.is_solved, "{number}: {start:?}");
         assert_eq!(grade(&format!("exercise={number}")), start);
@@ -122,10 +122,10 @@ fn another_beginning_alone_does_not_beat_the_check() {
 #[test]
 fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
     let attack = grade("exercise=6").attack.expect("it is beaten");
-    assert!(Outcome::of((attack).settled().setup()).lost_updates > 0);
+    assert!(Outcome::of(*attack.setup()).lost_updates > 0);
     for lease in 2..=25 {
         let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
-        let trace = run(grade.attack.expect("it is attacked"));
+        let trace = Played::of(&grade.attack.expect("it is attacked"));
         let is_beaten = has(&trace, |it| it == EventKind::Ended { client: A, why: Ended::Expired });
         assert_eq!((is_beaten, grade.is_solved), (lease < 19, lease == 19), "{lease}");
     }
@@ -138,7 +138,7 @@ fn an_attack_gets_the_same_grade_from_its_scene_and_none_from_another() {
         let query = Query::parse(link).0;
         let exercise = Exercise::numbered(query.view.exercise).expect("it exists");
         let Grading::Attacking(attack) = Grading::new(exercise, &query) else { continue };
-        let grade_by = |query: &Query| {
+        let grade_by = |query: &ResolvedQuery| {
             let scene = Scene::of(query, Place::Page);
             attack.grade_by(&scene.run, &scene.verdict)
         };

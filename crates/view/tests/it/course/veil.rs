@@ -10,7 +10,10 @@ use locksim_view::text::{log_text, sentence};
 use crate::support::layout::flaw;
 
 fn veiled(params: Params) -> Scene {
-    Scene::of(&Query { params, view: View { veil: true, ..Query::default().view } }, Place::Page)
+    Scene::of(
+        &Query { params, view: View { veil: true, ..Query::default().view } }.resolve(),
+        Place::Page,
+    )
 }
 
 /// All that a page makes of a veiled run.
@@ -63,7 +66,10 @@ fn a_safe_run_and_a_fatal_one_look_the_same_to_a() {
         ["storage=fencing&pause=3", "storage=fencing&pause=5.2"],
     ] {
         let [safe, fatal] = [safe, fatal].map(|it| Query::parse(it).0.params);
-        assert!(Run::of(safe).losers().is_empty() && !Run::of(fatal).losers().is_empty());
+        assert!(
+            Run::of(&safe.resolve()).losers().is_empty()
+                && !Run::of(&fatal.resolve()).losers().is_empty()
+        );
         assert!(shown(safe) == shown(fatal), "{}", link(&fatal));
     }
 }
@@ -75,7 +81,7 @@ fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
         shown(params("workload=cron&scenario=pause&pause=2"))
             == shown(params("workload=cron&pause=3"))
     );
-    let told = log_text(&Run::of(params("check=on&obey=on")).veiled());
+    let told = log_text(&Run::of(&params("check=on&obey=on").resolve()).veiled());
     assert!(told.contains("8.33 s  A          A notices that its lease is over"), "{told}");
 }
 
@@ -83,22 +89,22 @@ fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
 fn two_runs_in_which_a_hears_the_same_show_the_same() {
     let mut telling = 0;
     for params in sample(any_setups()).take(sweep::inputs(3_000)) {
-        let run = Run::of(params);
+        let run = Run::of(&params.resolve());
         let others = [
             Params { pause: millis(300), ..params },
             Params { pause: params.pause * 4, ..params },
             Params { clients: 2, ..params },
         ];
         for other in others
-            .map(Run::of)
+            .map(|params| Run::of(&params.resolve()))
             .iter()
-            .filter(|it| it.params != run.params && heard(it) == heard(&run))
+            .filter(|it| it.resolved != run.resolved && heard(it) == heard(&run))
         {
             assert!(
-                shown(run.params) == shown(other.params),
+                shown(*run.params()) == shown(*other.params()),
                 "{}\n{}",
-                link(&run.params),
-                link(&other.params)
+                link(run.params()),
+                link(other.params())
             );
             telling += usize::from(run.losers().is_empty() != other.losers().is_empty());
         }

@@ -12,7 +12,7 @@ const NASTY: &str = r#"A "quoted" <b>&amp; `tick` [x](y) \ {z} {{< s >}} */"#;
 fn run(link: &str) -> Query {
     let (query, notices) = Query::parse(link);
     assert!(notices.is_empty(), "{link}: {notices:?}");
-    query
+    *query
 }
 
 fn plain(host: Host, link: &str) -> String {
@@ -76,7 +76,7 @@ fn an_iframe_is_lazy_and_has_a_title_and_room_for_its_run() {
         plain(Host::Iframe, ""),
         format!("<iframe src=\"{src}\" {rest} style=\"border: 0\" {end}")
     );
-    assert!(height(&run("clients=5")) > 500);
+    assert!(height(&run("clients=5").resolve()) > 500);
 }
 
 #[test]

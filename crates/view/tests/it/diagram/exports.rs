@@ -3,7 +3,7 @@
 use locksim_analysis::Run;
 use locksim_model::{Duration, ServiceKind};
 use locksim_params::{Query, ThemeChoice, View};
-use locksim_test_support::{custom_setups, setups};
+use locksim_test_support::{custom_setups, query, setups};
 use locksim_view::diagram;
 use locksim_view::diagram::export::{LONGEST, file_name, open};
 use locksim_view::diagram::{Place, Scene, Theme, export};
@@ -13,14 +13,8 @@ use serde_json::json;
 
 const REDLOCK: &str = "service=redlock&scenario=clock-jump&clients=5";
 
-fn query(link: &str) -> Query {
-    let (query, notices) = Query::parse(link);
-    assert!(notices.is_empty(), "{notices:?}");
-    query
-}
-
 fn trace(link: &str) -> Run {
-    Run::of(query(link).params)
+    Run::of(query(link).run())
 }
 
 fn address(query: &Query) -> String {
@@ -36,7 +30,7 @@ fn an_address_leads_to_the_whole_page_and_to_the_moment() {
 
 #[test]
 fn a_file_is_called_after_its_run() {
-    let name = |link| file_name(&query(link), "svg");
+    let name = |link| file_name(query(link).run(), "svg");
     assert_eq!(name(""), "lock-etcd-pause.svg");
     assert_eq!(name("storage=fencing"), "lock-etcd-pause-fencing.svg");
     assert!(name(REDLOCK).starts_with("lock-redlock-clock-jump-"));
@@ -46,7 +40,7 @@ fn a_file_is_called_after_its_run() {
 #[test]
 fn the_log_begins_with_the_run_and_its_result() {
     let query = query("storage=fencing");
-    let log = export::log(&query, &address(&query));
+    let log = export::log(&query.resolve(), &address(&query));
     let head = "https://your.host/locks/?storage=fencing\n\n\
                 Lock service: etcd\nScenario: A freezes\nThe storage checks: fencing tokens\n\
                 Lease: 5 s\nPause: 8 s\nClients: 2\n\n\
@@ -119,11 +113,11 @@ proptest! {
     ) {
         let view = View { theme, t, ..Query::default().view };
         let text = Query { params: given, view }.print();
-        let exported = export::json(&Run::of(given), &text);
+        let exported = export::json(&Run::of(&given.resolve()), &text);
         // If many clients try again and again, the file can be too long to be opened.
         prop_assume!(exported.len() <= LONGEST);
         let opened = open(&exported).expect("an exported run");
-        prop_assert_eq!(opened.params.settled(), given);
+        prop_assert_eq!(*opened.run().params(), given);
         prop_assert_eq!((opened.view, opened.print()), (view, text));
     }
 
@@ -147,10 +141,10 @@ proptest! {
     ) {
         let query = Query { params: given, view: Query::default().view };
         let href = address(&query);
-        let poster = diagram::poster(&diagram::Scene::new(given), &href);
+        let poster = diagram::poster(&diagram::Scene::new(given.resolve()), &href);
         let svg = diagram::file(&poster, diagram::Theme::Light);
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
-        prop_assert!(export::log(&query, &href).starts_with(&href));
+        prop_assert!(export::log(&query.resolve(), &href).starts_with(&href));
     }
 }
 
@@ -161,7 +155,7 @@ fn a_run_that_was_saved_with_the_map_open_is_still_opened() {
 
 #[test]
 fn a_saved_picture_says_what_its_run_is() {
-    let scene = Scene::of(&Query::default(), Place::Page);
+    let scene = Scene::of(&Query::default().resolve(), Place::Page);
     let svg = diagram::file(&diagram::plain(&scene, None), Theme::Light);
     assert!(svg.contains("With etcd, A freezes for 8"));
 }

@@ -76,7 +76,7 @@ fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
         let mut flaws = Vec::new();
         for _ in 0..sweep::inputs(RUNS) / threads {
             let params = strategy.new_tree(&mut runner).expect("there is a setup").current();
-            let run = Run::of(params);
+            let run = Run::of(&params.resolve());
             let story = Story::new(&run);
             if let Err(flaw) = told_well(&run, &story).and_then(|()| looks_well(&run, &story)) {
                 flaws.push(format!("{flaw}\n  ?{}", link(&params)));
@@ -107,13 +107,17 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
         let upper = any();
         // In every other pair, only the check differs.
         let params = upper;
-        let same = Params { storage: Policy::Conditional, ..params }.checked();
-        let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any() };
-        let mut scene = Scene::new(upper);
-        scene.other = Some(Run::of(lower));
+        let same = Params { storage: Policy::Conditional, ..params }.try_resolve();
+        let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any().resolve() };
+        let mut scene = Scene::new(upper.resolve());
+        scene.other = Some(Run::of(&lower));
         for width in [1_080.0, 820.0, 358.0, 288.0] {
             if let Some(flaw) = flaw(&scene.still(width), true) {
-                flaws.push(format!("{width} px: {flaw}\n  ?{}\n  ?{}", link(&upper), link(&lower)));
+                flaws.push(format!(
+                    "{width} px: {flaw}\n  ?{}\n  ?{}",
+                    link(&upper),
+                    link(lower.params())
+                ));
             }
         }
     }
@@ -124,7 +128,7 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
 #[test]
 fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
     for params in sample(long_setups()).take(sweep::inputs(60)) {
-        let (run, link) = (Run::of(params), link(&params));
+        let (run, link) = (Run::of(&params.resolve()), link(&params));
         let story = Story::new(&run);
         assert_eq!(
             told_well(&run, &story).and_then(|()| looks_well(&run, &story)),

@@ -34,7 +34,7 @@ fn a_run_in_slices_with_the_verdict_of_a_worker_is_the_run_in_one_go() {
 
 #[test]
 fn the_runs_of_the_lesson_are_quick_and_one_of_two_days_is_not() {
-    let is_quick = |query: Query| Scene::quick(Runs::of(&query), Place::Page).is_some();
-    assert!(Position::all().all(|it| is_quick(it.stop().query())));
-    assert!(!is_quick(Query::parse(LONG).0));
+    let is_quick = |query: Query| Scene::quick(Runs::of(&query.resolve()), Place::Page).is_some();
+    assert!(Position::all().all(|it| is_quick(*it.stop().query())));
+    assert!(!is_quick(*Query::parse(LONG).0));
 }

@@ -14,7 +14,7 @@ pub trait Analyze {
 
 impl Analyze for Played {
     fn analyzed(&self) -> Run {
-        Run::from_trace(self.params, self.trace.clone())
+        Run::from_trace(&self.resolved, self.trace.clone())
     }
 }
 

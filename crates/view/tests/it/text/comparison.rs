@@ -22,7 +22,7 @@ proptest! {
         let mut query = Query { params: run, ..Query::default() };
         query.put_beside(run);
         prop_assert_eq!(query.view.compare, None);
-        prop_assert_eq!(first_difference(&Run::of(run), &Run::of(run)), None);
+        prop_assert_eq!(first_difference(&Run::of(&run.resolve()), &Run::of(&run.resolve())), None);
     }
 
     #[test]
@@ -30,7 +30,7 @@ proptest! {
         run in any_setup(),
         other in any_setup(),
     ) {
-        let [this, that] = [run, other].map(Run::of);
+        let [this, that] = [run, other].map(|params| Run::of(&params.resolve()));
         let found = first_difference(&this, &that);
         let turned = first_difference(&that, &this);
         prop_assert_eq!(found.map(|found| found.at), turned.map(|found| found.at));
@@ -54,8 +54,7 @@ type Step = Option<(u32, String)>;
 fn difference(link: &str) -> Option<(String, [Step; 2])> {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
-    let other = query.other().unwrap_or(query);
-    let traces = [query, other].map(|query| Run::of(query.params));
+    let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
     let found = first_difference(&traces[0], &traces[1])?;
     let step = |place: usize| {
         let lines = log(&traces[place]);
@@ -154,7 +153,7 @@ fn a_crash_and_one_more_client_are_differences() {
 fn the_first_difference_is_told_with_both_steps() {
     let tell = |link: &str| {
         let (query, _) = Query::parse(link);
-        let traces = [query, query.other().unwrap_or(query)].map(|query| Run::of(query.params));
+        let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
         let told = traces.each_ref();
         let difference = first_difference(told[0], told[1])?;
         Some(parting(difference, told).replace('\u{a0}', " "))

@@ -168,7 +168,7 @@ fn work_that_outlasts_the_lease_loses_data_only_where_nobody_renews() {
             "{service:?}"
         );
     }
-    let said = renewal_meaning(&Query::parse("scenario=delay").0.params);
+    let said = renewal_meaning(Query::parse("scenario=delay").0.run());
     assert!(said.contains("would keep the lock"), "{said}");
 }
 

@@ -109,7 +109,7 @@ fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
         .take(sweep::inputs(500))
         .map(run)
     {
-        let (said, link) = (said(&trace), link(&trace.params));
+        let (said, link) = (said(&trace), link(trace.params()));
         let has_gap = trace
             .analyzed()
             .idle

@@ -14,11 +14,11 @@ use crate::support::{Analyze as _, said, verdict_of};
 
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
-    let run = Run::of(linked("storage=fencing&again=on").params);
+    let run = Run::of(&linked("storage=fencing&again=on").resolved);
     assert!(verdict_of(&run).reason.ends_with("so A began again."), "{:?}", verdict_of(&run));
     let story = Story::new(&run);
     assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
-    let vain = Run::of(linked("service=redis&scenario=overrun&obey=on&again=on").params);
+    let vain = Run::of(&linked("service=redis&scenario=overrun&obey=on&again=on").resolved);
     assert!(
         verdict_of(&vain).reason.contains("saved nothing in three attempts"),
         "{:?}",
@@ -62,7 +62,7 @@ fn the_verdict_reports_overlapping_jobs_and_split_brain() {
 fn every_verdict_on_concurrent_work_mentions_it() {
     for trace in runs_with_concurrent_work() {
         let said = said(&trace);
-        assert!(said.contains(" at once for "), "{}: {said}", link(&trace.params));
+        assert!(said.contains(" at once for "), "{}: {said}", link(trace.params()));
     }
 }
 

@@ -16,10 +16,10 @@ use crate::support::Analyze as _;
 fn as_text(trace: &Played) -> String {
     let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
-    text += &Scene::new(trace.params).spoken();
+    text += &Scene::new(trace.resolved).spoken();
     text += &format!("\n\n{}\n", log_text(&trace.analyzed()));
     for event in &trace.events {
-        let actor = actor_name(event.actor, &trace.params.setup());
+        let actor = actor_name(event.actor, &trace.setup);
         let (name, details) = match json!(event.kind) {
             Value::Object(map) => {
                 map.into_iter().next().map(|(name, details)| (name, details.to_string()))
@@ -107,6 +107,6 @@ fn scheduled_jobs_and_leaders_match_their_snapshots() {
         ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
         ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
     ] {
-        assert_golden_named(name, linked(link).params);
+        assert_golden_named(name, *linked(link).params());
     }
 }

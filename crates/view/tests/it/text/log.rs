@@ -16,7 +16,7 @@ fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
         ("pause=8", Waking::Mistaken, "A wakes up, and thinks the lock is still its own."),
         ("pause=3", Waking::InTime, "A wakes up in time."),
     ] {
-        let run = Run::of(Query::parse(link).0.params);
+        let run = Run::of(Query::parse(link).0.run());
         let is_it = |meaning: &Meaning| matches!(meaning, Meaning::Fault(_, FaultMoment::Woke(it)) if *it == waking);
         let moment = moments(&run).into_iter().find(|it| is_it(&it.meaning)).expect(link);
         let said = [Voice::Log, Voice::Caption].map(|voice| say(&moment, voice, run.setup()));
@@ -26,7 +26,9 @@ fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
 
 #[test]
 fn the_log_has_one_line_for_each_step() {
-    for run in sample(any_setups()).take(sweep::inputs(200)).map(Run::of) {
+    for run in
+        sample(any_setups()).take(sweep::inputs(200)).map(|params| Run::of(&params.resolve()))
+    {
         let steps = moments(&run).into_iter().filter(|moment| moment.is_step);
         assert!(steps.map(|it| it.event).eq(log(&run).iter().map(|line| line.event)));
     }
@@ -79,7 +81,7 @@ proptest! {
         let faults = params.faults.len();
         // In each further attempt, every server sets a key and ends it.
         let restarts = trace.events.iter().filter(|it| it.kind == EventKind::StartedOver).count();
-        let keys = 2 * restarts * usize::from(params.setup().servers());
+        let keys = 2 * restarts * usize::from(params.resolve().setup().servers());
         let most = 60 * usize::from(params.clients) + 10 * faults + keys;
         prop_assert!(lines.len() <= most, "{} lines", lines.len());
         let numbers = lines.iter().map(|line| line.number as usize);

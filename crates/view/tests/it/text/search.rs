@@ -1,11 +1,10 @@
 //! The description of the bounds of a search.
 
-use locksim_analysis::search::{Scope, Search};
-use locksim_test_support::{bounds, query};
+use locksim_test_support::{bounds, query, start_search};
 use locksim_view::text::search::bounds_in_words;
 
 fn told(link: &str, text: &str) -> String {
-    bounds_in_words(&Scope::new(&query(link).params.checked().expect(link), bounds(text)))
+    bounds_in_words(&query(link).params.try_resolve().expect(link), bounds(text))
 }
 
 #[test]
@@ -102,17 +101,14 @@ fn bounds_count_only_the_faults_that_still_fit_into_the_run() {
     ] {
         let list = vec!["pause:B:0:0.1"; own].join(",");
         let link = format!("scenario=custom&storage=fencing&faults={list}");
-        let params = query(&link).params.checked().expect("it is possible");
+        let run = query(&link).params.try_resolve().expect("it is possible");
         let wanted = bounds("late:4:delay");
-        let search = Search::new(&params, wanted);
+        let search = start_search(&run, wanted);
         assert!(
-            bounds_in_words(&Scope::new(&params, wanted)).starts_with(words),
+            bounds_in_words(&run, wanted).starts_with(words),
             "{}",
-            bounds_in_words(&Scope::new(&params, wanted))
+            bounds_in_words(&run, wanted)
         );
-        assert_eq!(
-            bounds_in_words(&Scope::new(&params, search.bounds())),
-            bounds_in_words(&Scope::new(&params, wanted))
-        );
+        assert_eq!(bounds_in_words(&run, search.bounds()), bounds_in_words(&run, wanted));
     }
 }

@@ -10,7 +10,7 @@ use crate::support::{Analyze as _, said};
 fn trace(query: &str) -> Played {
     let (query, notices) = Query::parse(query);
     assert_eq!(notices, []);
-    locksim_test_support::run(query.params.settled())
+    locksim_test_support::run(*query.run().params())
 }
 
 fn lines(query: &str) -> Vec<String> {
@@ -77,7 +77,7 @@ fn the_log_says_what_a_client_does_when_its_lease_is_over() {
 
 #[test]
 fn the_picture_in_words_tells_what_happened_to_whom() {
-    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").params);
+    let scene = Scene::new(trace("service=redlock&scenario=clock-jump").resolved);
     let told = scene.spoken();
     for part in ["A gets", "clock", "A’s data is lost"] {
         assert!(told.contains(part), "{told}");
@@ -87,7 +87,7 @@ fn the_picture_in_words_tells_what_happened_to_whom() {
 #[test]
 fn the_picture_is_told_in_a_bounded_number_of_words() {
     let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
-    let told = Scene::new(trace(long).params).spoken();
+    let told = Scene::new(trace(long).resolved).spoken();
     assert!(told.len() < 5_000, "{} bytes", told.len());
 }
 

@@ -26,7 +26,7 @@ static TYPED: [(&Key, &str); 8] = [
 ];
 
 fn said(params: Params) -> String {
-    sentence(&Run::of(params)).replace('\u{a0}', " ")
+    sentence(&Run::of(&params.resolve())).replace('\u{a0}', " ")
 }
 
 /// Whether the sentence would be another one if a key had its default.
@@ -88,14 +88,15 @@ fn the_sentence_names_what_a_verdict_blames() {
 #[test]
 fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
     let mut causes = 0;
-    for run in sample(any_setups()).take(sweep::inputs(1_500)).map(Run::of) {
-        let (params, custom) = (run.params, run.params.as_custom());
-        for finding in diagnose(&params, &run.trace).findings {
+    for run in
+        sample(any_setups()).take(sweep::inputs(1_500)).map(|params| Run::of(&params.resolve()))
+    {
+        let (params, custom) = (*run.params(), *run.resolved.to_custom().params());
+        for finding in diagnose(&run.resolved, &run.trace).findings {
             for cause in finding.causes.into_iter().chain(finding.conditions) {
                 let is_named = match cause {
                     Cause::Setting(key)
-                        if (key.matters)(&params)
-                            && (key.get)(&params.into()) == (key.get)(&custom.into()) =>
+                        if (key.matters)(&params) && params.get(key) == custom.get(key) =>
                     {
                         is_seen(params, key)
                     }
@@ -105,12 +106,12 @@ fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
                             || params.scenario == Scenario::Pause
                                 && said(params).contains("A freezes")
                     }
-                    _ => said(params) != said(without(&params, &[cause])),
+                    _ => said(params) != said(*without(&run.resolved, &[cause]).params()),
                 };
                 assert!(
                     is_named,
                     "{} in {}: {}",
-                    cause.print(&params),
+                    cause.print(&run.resolved),
                     link(&params),
                     said(params)
                 );
@@ -126,7 +127,8 @@ fn the_sentence_shows_each_setting_that_a_scenario_changes() {
     for params in
         sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(1_000))
     {
-        let (given, custom) = (Query::from(params), Query::from(params.as_custom()));
+        let (given, custom) =
+            (Query::from(params), Query::from(*params.resolve().to_custom().params()));
         let sentence = sentence(&run(params).analyzed());
         let changed = KEYS.iter().filter(|key| (key.get)(&given) != (key.get)(&custom));
         for key in changed.filter(|key| (key.matters)(&custom.params)) {

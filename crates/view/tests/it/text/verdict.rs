@@ -57,14 +57,14 @@ fn the_verdict_says_what_went_wrong_and_why() {
 
 #[test]
 fn a_version_check_leaves_nothing_to_luck() {
-    let says = |query| Scene::new(linked(query).params).verdict.title;
+    let says = |query| Scene::new(linked(query).resolved).verdict.title;
     let late = "service=redis&storage=conditional&lease=10&pause=4&work=12";
     assert_eq!(says(late), "A’s data is safe.");
     assert_eq!(says("pause=4.95"), "Nothing is lost, by luck.");
     assert_eq!(says("pause=4.95&storage=conditional"), "Nothing is lost.");
     // Both have the lock at once, and B reads only after A has saved.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let why = Scene::new(linked(both).params).verdict.reason;
+    let why = Scene::new(linked(both).resolved).verdict.reason;
     assert!(why.starts_with("The check of versions protects the data. "), "{why}");
 }
 
@@ -226,7 +226,7 @@ fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
 
 #[test]
 fn the_sentence_does_not_take_the_work_for_the_length_of_a_fault() {
-    let run = Run::of(linked("scenario=custom&job=works&pause=20&faults=pause:A:1:8").params);
+    let run = Run::of(&linked("scenario=custom&job=works&pause=20&faults=pause:A:1:8").resolved);
     assert!(sentence(&run).contains("A works for 20\u{a0}s and freezes for 8\u{a0}s"));
 }
 
@@ -267,7 +267,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
             "had to run out",
             has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Expired, .. })),
         );
-        claim("never expires", params.setup().granted_lease().finite().is_none());
+        claim("never expires", params.resolve().setup().granted_lease().finite().is_none());
         assert_eq!(
             said.contains("cut short"),
             outcome.ending == Ending::CutShort,
@@ -288,7 +288,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         claim("Nothing is lost", outcome.lost_updates == 0);
         claim("Nothing is saved", outcome.accepted == 0);
         claim("data is lost", outcome.lost_updates > 0);
-        for client in params.setup().client_ids() {
+        for client in params.resolve().setup().client_ids() {
             let did = |is: fn(EventKind) -> bool| {
                 trace.events.iter().any(|it| it.client() == Some(client) && is(it.kind))
             };
@@ -314,11 +314,11 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
         }
         if trace.events.len() < 100 {
             let json: serde_json::Value =
-                serde_json::from_str(&export::json(&Run::of(params), "")).expect("JSON");
+                serde_json::from_str(&export::json(&Run::of(&params.resolve()), "")).expect("JSON");
             // The table judges without a trace.
             let (class, page) = (
-                Outcome::of(params.setup()).class(),
-                crate::support::verdict_of(&Run::of(trace.params)),
+                Outcome::of(*params.resolve().setup()).class(),
+                crate::support::verdict_of(&Run::of(&trace.resolved)),
             );
             assert_eq!(json["outcome"]["headline"], class.word());
             assert_eq!(

@@ -1,8 +1,8 @@
 //! Sentences that readers did not understand, and their kind.
 
-use locksim_model::ServiceKind;
+use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::schema::{LEASE, RENEW, WORK};
-use locksim_params::{KEYS, Keyword, Kind, Query, Value};
+use locksim_params::{KEYS, Key, Keyword, Kind, Params, Query, Resolved, Value};
 use locksim_test_support::{linked, millis};
 use locksim_view::text::settings::statement;
 use locksim_view::text::{about, exact, log_text, seconds, sentence};
@@ -48,11 +48,25 @@ fn a_length_has_one_form_in_sentences_steps_and_fields_and_a_field_reads_it() {
     }
 }
 
+/// Returns a run whose service and workload allow `key` to have `value`.
+fn run_with(key: &Key, value: Value) -> Resolved {
+    let bases = ServiceKind::ALL.iter().flat_map(|&service| {
+        WorkloadKind::ALL.iter().map(move |&workload| Params {
+            service,
+            workload,
+            ..Params::default()
+        })
+    });
+    let mut runs = bases.map(|base| base.resolve().edit(|params| params.set(key, value)));
+    let found = runs.find(|run| run.params().get(key) == value);
+    found.unwrap_or_else(|| panic!("no run allows {}={value:?}", key.name))
+}
+
 #[test]
 fn each_changed_option_is_a_sentence_of_its_own() {
     let query = Query::parse("renew=on&work=2").0;
     assert_eq!(
-        [&RENEW, &WORK].map(|key| statement(key, &query)),
+        [&RENEW, &WORK].map(|key| statement(key, query.run())),
         ["Holders renew their lease", "The work takes 2 s"]
     );
     for key in KEYS.iter().filter(|key| key.has_control()) {
@@ -60,9 +74,7 @@ fn each_changed_option_is_a_sentence_of_its_own() {
         let others = words.iter().map(|word| Value::Word(word)).filter(|it| *it != key.default());
         let mut said: Vec<String> = Vec::new();
         for value in others {
-            let mut query = Query::default();
-            (key.set)(&mut query, value);
-            let statement = statement(key, &query);
+            let statement = statement(key, &run_with(key, value));
             assert!(!said.contains(&statement), "{}: {statement}", key.name);
             said.push(statement);
         }

@@ -1,0 +1,88 @@
+//! The witnesses of the limits and the counterexamples of the search, converted back to URLs.
+
+use locksim_model::limits::Limits;
+use locksim_model::search::{Bounds, FaultKinds};
+use locksim_model::{ClientId, Property, Setup, Start, Time};
+use locksim_params::library::LibraryId;
+use locksim_params::{Query, Resolved, ranges};
+use locksim_test_support::{any_setups, long_setups, sample, start_search, sweep};
+
+/// Returns the default run of every library, followed by random runs with every key.
+fn runs(count: usize) -> impl Iterator<Item = Resolved> {
+    let libraries = LibraryId::ALL.iter().map(|library| library.params());
+    libraries.chain(sample(any_setups()).take(sweep::inputs(count))).map(|params| params.resolve())
+}
+
+/// Returns whether `witness` has a value outside the range of its URL key.
+fn exceeds_a_range(witness: &Setup) -> bool {
+    let (a, b) = (witness.clients[ClientId::A], witness.clients[ClientId::B]);
+    let has_fault_out_of_range = witness.faults.iter().any(|fault| {
+        let start = match fault.start {
+            Start::At(at) => at.since(Time::ZERO),
+            Start::After { offset, .. } => offset,
+        };
+        start.max(fault.extent.amount().unwrap_or_default()) > *ranges::FAULT.end()
+    });
+    has_fault_out_of_range
+        || !ranges::LATENCY.contains(&witness.latency)
+        || !ranges::START.contains(&witness.last_start().since(Time::ZERO))
+        || !ranges::WORK.contains(&b.work)
+        || a.work != b.work && !ranges::PAUSE.contains(&a.work)
+}
+
+/// Asserts that `witness` either has an exact and minimal URL or exceeds a range, and returns whether
+/// it has a URL.
+fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
+    let Some(link) = run.query_for(witness) else {
+        assert!(
+            exceeds_a_range(witness),
+            "{} has a witness without a URL: {witness:?}",
+            run.print()
+        );
+        return false;
+    };
+    let (query, notices) = Query::parse(&link);
+    assert_eq!(notices, [], "{link}");
+    assert_eq!(query.run().setup(), witness, "{link}");
+
+    let pairs: Vec<&str> = link.split('&').collect();
+    for (index, pair) in pairs.iter().enumerate() {
+        if ["service=", "scenario=", "library="].iter().any(|key| pair.starts_with(key)) {
+            continue;
+        }
+        let shorter = [&pairs[..index], &pairs[index + 1..]].concat().join("&");
+        assert_ne!(Query::parse(&shorter).0.run().setup(), witness, "{link} does not need {pair}");
+    }
+    true
+}
+
+#[test]
+fn every_witness_of_the_limits_has_an_exact_and_minimal_url_unless_it_exceeds_a_range() {
+    // With a lease of hours and several servers, the limits of a leader can take a minute to compute.
+    let long = sample(long_setups()).take(30).map(|params| params.resolve());
+    let long = long.filter(|run| run.setup().servers() == 1);
+    let (mut total, mut reproduced) = (0, 0);
+    for run in runs(2_000).chain(long) {
+        let Limits { pause, outages, failover, loss, .. } = Limits::of(run.setup());
+        let limits = [pause, failover].into_iter().chain(outages.iter().map(|it| it.limit));
+        for witness in limits.map(|limit| limit.witness).chain(loss.witness()) {
+            total += 1;
+            reproduced += usize::from(assert_reproduced(&run, &witness));
+        }
+    }
+    assert!(reproduced * 10 > total * 8, "only {reproduced} of {total} witnesses have a URL");
+}
+
+#[test]
+fn every_counterexample_of_the_search_has_an_exact_and_minimal_url() {
+    let mut found = 0;
+    for (run, &property) in runs(1_000).zip(Property::SEARCHABLE.iter().cycle()) {
+        let bounds = Bounds { property, max_faults: 2, kinds: FaultKinds::ALL };
+        let result = start_search(&run, bounds).with_budget(20_000).finish();
+        if let Some(witness) = result.counterexample {
+            assert!(assert_reproduced(&run, &witness), "{}: {witness:?}", run.print());
+            found += 1;
+        }
+    }
+    assert!(found > sweep::hits(150), "only {found} searches found a counterexample");
+}
