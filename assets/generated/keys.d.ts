@@ -1,4 +1,4 @@
-// Made from src/link/schema.rs by cargo xtask codegen.
+// Made from crates/params/src/schema.rs by cargo xtask codegen.
 
 /** The keys of a link, as attributes. */
 export interface Keys {

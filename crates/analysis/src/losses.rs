@@ -1,6 +1,6 @@
 //! Finds the lengths of a fault with which a run loses data.
 
-use locksim_model::{Duration, Outcome, OutcomeClass, Time};
+use locksim_model::{ClientId, Duration, Outcome, OutcomeClass, Time};
 use locksim_params::{Resolved, ranges};
 
 use super::boundary::boundaries;
@@ -14,8 +14,9 @@ const PARTS: u64 = 64;
 pub fn losses(run: &Resolved) -> Vec<Interval> {
     // With a fault that is longer than three leases and than a takeover, nothing new happens.
     let (setup, lease) = (run.setup(), run.setup().profile().finite_lease());
-    let most =
-        (lease * 3).max(lease + setup.handover()) + run.params().work + Duration::from_secs(5);
+    let most = (lease * 3).max(lease + setup.handover())
+        + setup.clients[ClientId::B].work
+        + Duration::from_secs(5);
     let class_at = |pause| Outcome::of(*run.edit(|params| params.pause = pause).setup()).class();
     let mut losses: Vec<Interval> = Vec::new();
     for boundary in boundaries(most.min(*ranges::PAUSE.end()), PARTS, class_at) {

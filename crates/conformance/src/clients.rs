@@ -311,17 +311,17 @@ impl Prediction {
         const PHASES: u32 = 8;
         let cycle = setup.profile().cycle;
         let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
-            let library = if (seed / PHASES).is_multiple_of(2) {
-                setup.library
+            let client_rules = if (seed / PHASES).is_multiple_of(2) {
+                setup.client_rules
             } else {
-                setup.library.best_case()
+                setup.client_rules.best_case()
             };
             let shift = cycle * (seed % PHASES).into() / PHASES.into();
-            Timeline::of_model(Setup { seed, library, ..*setup }, shift, seconds)
+            Timeline::of_model(Setup { seed, client_rules, ..*setup }, shift, seconds)
         });
         // The model takes the latest timer, and a real one can be on time.
         let lateness =
-            if setup.has_renewals() { setup.library.renewal_delay() } else { Duration::ZERO };
+            if setup.has_renewals() { setup.client_rules.renewal_delay() } else { Duration::ZERO };
         Prediction {
             timelines: timelines.collect(),
             tolerance: tolerance(setup.workload.kind()) + lateness,

@@ -51,7 +51,7 @@ pub use service::{
     Chubby, Consul, Etcd, Failover, Kubernetes, LeaseClock, Postgres, Profile, Redis, Redlock,
     RenewalInterval, Service, ServiceKind, ShedLock, ZooKeeper,
 };
-pub use setup::{ClientSetup, Clients, Renewing, Setup, Vigilance};
+pub use setup::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
 pub use storage::{Check, Policy};
 pub use time::{Duration, Time};
 pub use trace::{Recording, Span, SpanKind, Trace};

@@ -15,20 +15,22 @@ use super::storage::Check;
 use super::time::{Duration, Time};
 use super::workload::Workload;
 
-/// Everything that a run depends on. Any setup can be run, also a senseless one: a storage that
-/// wants tokens from a service without any refuses every write.
+/// Everything that a run depends on. [`Setup::new`] creates one with default values.
+///
+/// Any setup can be run, even one that makes no sense: a storage that requires fencing tokens from a
+/// service without any rejects every write.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Setup {
     /// The lock service, with its options.
     pub service: Service,
     /// What clients do with the lock.
     pub workload: Workload,
-    /// What the storage asks of a write.
+    /// What the storage checks before it accepts a write.
     pub check: Check,
     /// How each client behaves.
     pub clients: Clients,
     /// How their library deviates from the standard client of the service.
-    pub library: ClientRules,
+    pub client_rules: ClientRules,
     /// The time between two renewals. `None`: as the usual library of the service does.
     pub interval: Option<Duration>,
     /// How long a holder tries to renew before it gives up, from the start of the first renewal
@@ -36,9 +38,9 @@ pub struct Setup {
     pub deadline: Option<Duration>,
     /// Whether a client that is shut down releases its lock.
     pub releases_at_shutdown: bool,
-    /// How long a message is on its way, at the least.
+    /// The minimum one-way delay of a message.
     pub latency: Duration,
-    /// How much longer it may be, at random.
+    /// The maximum random delay that is added to the latency of each message.
     pub jitter: Duration,
     /// How much too fast or too slow a clock runs while it is set. `None`: it jumps.
     pub slew: Option<Ppm>,
@@ -54,28 +56,28 @@ pub struct Setup {
 /// How one client behaves.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ClientSetup {
-    /// When it first asks for the lock.
+    /// When it first requests the lock.
     pub start: Time,
-    /// How long it works, while awake, between reading and writing.
+    /// How long it works between its read and its write, not counting pauses.
     pub work: Duration,
     /// Whether it renews its lease while it holds the lock.
-    pub renewing: Renewing,
-    /// Whether it looks at its lease right before it writes.
+    pub renewal: RenewalPolicy,
+    /// Whether it checks its lease right before it writes.
     pub checks_lease: bool,
-    /// Which bad news stops its work.
-    pub vigilance: Vigilance,
+    /// When it aborts its work.
+    pub abort: AbortPolicy,
 }
 
 impl ClientSetup {
     /// Returns whether the client judges its lease by its own clock.
     fn reads_clock(&self) -> bool {
-        self.checks_lease || self.vigilance == Vigilance::Clock
+        self.checks_lease || self.abort == AbortPolicy::OnLocalExpiry
     }
 }
 
 /// Whether a holder renews its lease.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Renewing {
+pub enum RenewalPolicy {
     /// Its lease has to last for all its work.
     Never,
     /// It renews during its work, but not while it waits for the answer to its write.
@@ -84,15 +86,15 @@ pub enum Renewing {
     Always,
 }
 
-/// Which bad news stops a client's work. Each level includes the one before.
+/// When a client aborts its work. Each policy also aborts in the cases of the one before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub enum Vigilance {
-    /// It works on, whatever its library knows.
-    None,
-    /// Its library reports the lock as lost.
-    Library,
-    /// Its own clock shows that its lease is over, or its library has lost touch.
-    Clock,
+pub enum AbortPolicy {
+    /// It keeps working, whatever its library knows.
+    Never,
+    /// It aborts when its library reports the lock as lost.
+    OnLockLost,
+    /// It aborts when its lease has expired by its own clock, or its library is disconnected.
+    OnLocalExpiry,
 }
 
 /// The clients of a run, from A on.
@@ -175,10 +177,10 @@ impl Setup {
         let profile = self.profile();
         let validity = profile.granted_lease.saturating_sub(profile.drift_allowance());
         let before_end =
-            self.library.keys().renewal_threshold.map(|rest| validity.saturating_sub(rest));
+            self.client_rules.keys().renewal_threshold.map(|rest| validity.saturating_sub(rest));
         let before_end = before_end.filter(|_| self.interval.is_none());
         before_end.unwrap_or_else(|| self.nominal_interval(profile.granted_lease))
-            + self.library.renewal_delay()
+            + self.client_rules.renewal_delay()
     }
 
     /// Returns the configured time between two renewals of `lease`, or else the service's usual one.
@@ -189,7 +191,7 @@ impl Setup {
 
     /// Returns whether any client renews its lease.
     pub fn has_renewals(&self) -> bool {
-        self.clients.iter().any(|client| client.renewing != Renewing::Never)
+        self.clients.iter().any(|client| client.renewal != RenewalPolicy::Never)
     }
 
     /// Returns whether `fault` can happen to this service, and its target takes part in the run.
@@ -242,7 +244,7 @@ impl Setup {
         let poll = self.workload.period().unwrap_or(interval + RecordRules::jitter(interval));
         // One poll sees the last renewal late, and another one just misses the end of the lease.
         profile.release_delay
-            + self.library.sessions().takeover_delay
+            + self.client_rules.sessions().takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
@@ -263,10 +265,10 @@ impl Setup {
         let renewal = Setup { jitter: Duration::ZERO, ..*self }.longest_renewal();
         let can_lapse = |client: &ClientSetup| {
             let turn = client.work + self.workload.hold() + round_trip * 3;
-            let silence = match client.renewing {
-                Renewing::Always if self.workload.kind().is_leader() => renewal,
-                Renewing::Always => renewal.min(turn),
-                Renewing::UntilWrite | Renewing::Never => turn,
+            let silence = match client.renewal {
+                RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
+                RenewalPolicy::Always => renewal.min(turn),
+                RenewalPolicy::UntilWrite | RenewalPolicy::Never => turn,
             };
             let looks = client.reads_clock();
             match profile.protocol {
@@ -315,18 +317,18 @@ impl Setup {
             waits: !workload.is_scheduled(),
             until_cancelled: workload.is_leader(),
             releases_when_cancelled: self.releases_at_shutdown,
-            renews: self.clients[id].renewing != Renewing::Never,
+            renews: self.clients[id].renewal != RenewalPolicy::Never,
             interval: self.renewal_interval(),
             deadline: self.renewal_deadline().map(|deadline| {
                 // It always waits for the answer to its first try.
                 let least = deadline.min(self.renewal_timeout());
-                deadline.saturating_sub(self.library.sessions().deadline_margin).max(least)
+                deadline.saturating_sub(self.client_rules.sessions().deadline_margin).max(least)
             }),
             request_timeout: RecordRules::request_timeout(
                 self.renewal_deadline().unwrap_or_default(),
             ),
             longest_trip: self.longest_trip(),
-            library: self.library,
+            library: self.client_rules,
         }
     }
 }

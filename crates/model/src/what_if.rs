@@ -5,7 +5,7 @@ use super::judge::Judge;
 use super::outcome::{Ending, Outcome, RunEnd};
 use super::protocol::{LockOptions, Protocol};
 use super::service::Profile;
-use super::setup::{ClientSetup, Setup, Vigilance};
+use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
 
@@ -45,9 +45,8 @@ impl WhatIf {
             WhatIf::Release => setup.releases_at_shutdown = true,
             WhatIf::NoHold => setup.workload = setup.workload.without_hold(),
             WhatIf::HoldOn => {
-                let vigilance = Vigilance::Library;
-                setup =
-                    setup.map_clients(|_, it| ClientSetup { checks_lease: false, vigilance, ..it });
+                let abort = AbortPolicy::OnLockLost;
+                setup = setup.map_clients(|_, it| ClientSetup { checks_lease: false, abort, ..it });
             }
             WhatIf::NoGrace | WhatIf::NoLockDelay | WhatIf::NoKeepalive | WhatIf::EagerWaiters => {}
         }

@@ -284,7 +284,7 @@ mod tests {
 
     #[test]
     fn a_list_that_is_entered_is_taken_as_a_whole_or_not_at_all() {
-        let read = |text| read(text, &Params::default());
+        let read = |text| read(text, crate::Resolved::default().setup());
         assert!(read("crash:A:1,crash:B:2").is_ok());
         let said = |text| read(text).expect_err(text);
         assert_eq!(

@@ -1,9 +1,9 @@
 //! Turns the parameters of a link into a [`Setup`]. This is the only place that expands a scenario.
 
 use locksim_model::{
-    Anchor, Check, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent, Failover, Fault,
-    FaultKind, FaultList, Policy, Profile, Protocol, Release, Renewing, Route, ServerId, Setup,
-    Start, Target, Time, Vigilance, Workload, WorkloadKind,
+    AbortPolicy, Anchor, Check, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
+    Failover, Fault, FaultKind, FaultList, Policy, Profile, Protocol, Release, RenewalPolicy,
+    Route, ServerId, Setup, Start, Target, Time, Workload, WorkloadKind,
 };
 
 use super::choices::{
@@ -109,7 +109,7 @@ impl Params {
             },
             check: self.storage_check(),
             clients: Clients::new(self.clients, |id| self.client(id)),
-            library: ClientRules::Standard,
+            client_rules: ClientRules::Standard,
             interval,
             deadline,
             releases_at_shutdown: self.releases_at_shutdown(),
@@ -150,21 +150,21 @@ impl Params {
         ClientSetup {
             start: self.start_of(id),
             work: if leads { work.max(LEAST_UPDATE) } else { work },
-            renewing: match self.renewal() {
+            renewal: match self.renewal() {
                 Renewal::Off if job == JobOfA::Renews && self.profile().expires() => {
-                    Renewing::Always
+                    RenewalPolicy::Always
                 }
-                Renewal::Off => Renewing::Never,
-                Renewal::Work => Renewing::UntilWrite,
-                Renewal::On | Renewal::Auto => Renewing::Always,
+                Renewal::Off => RenewalPolicy::Never,
+                Renewal::Work => RenewalPolicy::UntilWrite,
+                Renewal::On | Renewal::Auto => RenewalPolicy::Always,
             },
             checks_lease: self.check || job == JobOfA::Checks,
-            vigilance: if self.abort_on_lease_loss {
-                Vigilance::Clock
+            abort: if self.abort_on_lease_loss {
+                AbortPolicy::OnLocalExpiry
             } else if leads || self.deadline.is_some() {
-                Vigilance::Library
+                AbortPolicy::OnLockLost
             } else {
-                Vigilance::None
+                AbortPolicy::Never
             },
         }
     }

@@ -1,6 +1,6 @@
 //! Converts a setup that the model has found back into URL parameters.
 
-use locksim_model::{ClientId, Polling, Protocol, Renewing, Setup, Time, Vigilance};
+use locksim_model::{AbortPolicy, ClientId, Polling, Protocol, RenewalPolicy, Setup, Time};
 
 use crate::choices::{JobOfA, Renewal};
 use crate::params::Params;
@@ -18,10 +18,10 @@ impl Resolved {
     /// because one of its values is outside the range of its key.
     pub fn reproduce(&self, witness: &Setup) -> Option<Resolved> {
         let base = with_values_of(*self.to_custom().params(), witness);
-        let renewal = match witness.clients[ClientId::B].renewing {
-            Renewing::Never => Renewal::Off,
-            Renewing::UntilWrite => Renewal::Work,
-            Renewing::Always => Renewal::On,
+        let renewal = match witness.clients[ClientId::B].renewal {
+            RenewalPolicy::Never => Renewal::Off,
+            RenewalPolicy::UntilWrite => Renewal::Work,
+            RenewalPolicy::Always => Renewal::On,
         };
         let mut jobs =
             JobOfA::ALL.iter().map(|&job| Params { job, renew: renewal, ..base }.resolve());
@@ -58,7 +58,7 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         starts,
         work: b.work,
         pause: a.work,
-        abort_on_lease_loss: b.vigilance == Vigilance::Clock,
+        abort_on_lease_loss: b.abort == AbortPolicy::OnLocalExpiry,
         hold: witness.workload.hold(),
         interval: witness.interval,
         deadline: witness.deadline,

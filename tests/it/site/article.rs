@@ -1,6 +1,6 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use locksim_analysis::table::{cells, column, settings};
+use locksim_analysis::table::{cell, cells, column};
 use locksim_model::{Outcome, OutcomeClass, Policy};
 use locksim_params::{Params, Query};
 use locksim_view::course::CHAPTERS;
@@ -71,7 +71,7 @@ fn every_run_that_the_article_links_to_ends_as_it_says() {
     for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section)) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
-        let outcome = Outcome::of(Query::parse(query).0.params.settled().setup());
+        let outcome = Outcome::of(*Query::parse(query).0.run().setup());
         assert_eq!(
             (stored_name(outcome.stored).as_str(), outcome.class()),
             (*stored, *class),
@@ -96,16 +96,13 @@ fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
 fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_none_loses_data() {
     for (service, scenario) in cells() {
         let of = |storage| {
-            let query =
-                settings(&column(&Params::default(), service).into(), service, scenario, storage);
-            Outcome::of(query.params.settled().setup()).class()
+            let query = cell(&column(&Params::default(), service), service, scenario, storage);
+            Outcome::of(*query.setup()).class()
         };
         assert_ne!(of(Policy::Conditional), OutcomeClass::Corrupted, "{service:?}, {scenario:?}");
         let is_lost = |(other, scenario)| {
-            let query =
-                settings(&column(&Params::default(), other).into(), other, scenario, Policy::Any);
-            other == service
-                && Outcome::of(query.params.settled().setup()).class() == OutcomeClass::Corrupted
+            let query = cell(&column(&Params::default(), other), other, scenario, Policy::Any);
+            other == service && Outcome::of(*query.setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");
     }

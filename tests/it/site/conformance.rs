@@ -17,7 +17,8 @@ fn page(results: &Results) -> String {
 }
 
 fn recorded() -> Results {
-    let text = std::fs::read(root().join("crates/conformance/results.json")).expect("there are results");
+    let text =
+        std::fs::read(root().join("crates/conformance/results.json")).expect("there are results");
     serde_json::from_slice(&text).expect("they can be read")
 }
 

@@ -60,7 +60,7 @@ fn figure_element_and_guide_speak_of_the_same_events() {
 fn a_usual_run_is_420_px_high_unless_five_servers_need_lanes_or_its_sentence_another_line() {
     for (name, preset) in lock_simulator::site::presets() {
         let has_lanes = ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
-        let has_line = !locksim_view::text::circumstances(&preset.params).is_empty();
+        let has_line = !locksim_view::text::circumstances(preset.run()).is_empty();
         let wanted = match (has_lanes, has_line) {
             (true, _) => 500..=500,
             (false, true) => 440..=450,

@@ -10,7 +10,7 @@ use locksim_view::diagram::Scene;
 use locksim_view::text::log_text;
 
 fn outcome(query: &str) -> Outcome {
-    Outcome::of(Query::parse(query).0.params.settled().setup())
+    Outcome::of(*Query::parse(query).0.run().setup())
 }
 
 fn incident(label: &str) -> &'static Incident {
@@ -155,7 +155,7 @@ fn the_runs_show_what_the_stories_tell() {
         ),
     ] {
         let Incident { happened: before, remedied: after, .. } = incident(label);
-        let log = |query| log_text(&Run::of(Query::parse(query).0.params));
+        let log = |query| log_text(&Run::of(Query::parse(query).0.run()));
         for part in happened {
             assert!(log(before).contains(part), "{label}: {part}");
         }
@@ -184,10 +184,10 @@ fn the_gallery_links_every_run_with_what_became_of_the_data() {
     let gallery = gallery();
     for text in queries() {
         let (run, href) =
-            (Run::of(Query::parse(text).0.params.settled()), text.replace('&', super::AMPERSAND));
+            (Run::of(Query::parse(text).0.run()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
         let (said, _) = rest.split_once("</a>").expect(text);
-        assert!(said.ends_with(&Scene::new(run.params).verdict.title), "{said}");
+        assert!(said.ends_with(&Scene::new(run.resolved).verdict.title), "{said}");
     }
 }
 
@@ -216,7 +216,7 @@ fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
         assert!(outcome(symptom.run).class() < OutcomeClass::Protected, "{}", symptom.run);
         let (fix, (check, notices)) = (symptom.fix(), CheckQuery::parse(symptom.check));
         assert_eq!(notices, [], "{}", symptom.check);
-        assert_eq!(check.lock, CheckQuery::of_run(&Query::parse(symptom.run).0.params).lock);
+        assert_eq!(check.lock, CheckQuery::of_run(Query::parse(symptom.run).0.run()).lock);
         assert_eq!(fix.warning.is_some(), symptom.risk.is_some(), "{}", symptom.check);
         assert!(fix.run.is_some() || fix.warning.is_some(), "{}", symptom.check);
         for fixed in fix.run.iter() {

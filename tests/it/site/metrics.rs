@@ -17,7 +17,7 @@ fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
         font_family: "DejaVu Sans".into(),
         ..Options::default()
     };
-    let shapes = presets().into_values().flat_map(|it| Scene::new(it.params).still(1_080.0).shapes);
+    let shapes = presets().into_values().flat_map(|it| Scene::new(*it.run()).still(1_080.0).shapes);
     let labels: std::collections::BTreeSet<_> = shapes
         .filter_map(|shape| match shape {
             Shape::Text(text) => Some((text.words, text.size, text.is_bold)),

@@ -1,6 +1,6 @@
 //! What a client knows of its lock.
 
-use locksim_model::{ClientId, Event, EventKind, LockValue, Time, Token, Vigilance};
+use locksim_model::{AbortPolicy, ClientId, Event, EventKind, LockValue, Time, Token};
 
 use super::history::{History, Rebuff};
 
@@ -124,10 +124,10 @@ impl LockMoment {
             }
             EventKind::PromiseOver => {
                 let known = history.known(me);
-                LockMoment::LeaseOver(match setup.clients[me].vigilance {
+                LockMoment::LeaseOver(match setup.clients[me].abort {
                     _ if known.dead || known.in_doubt => Awareness::NoSurprise,
                     _ if known.paused => Awareness::Frozen,
-                    Vigilance::Clock => Awareness::NoSurprise,
+                    AbortPolicy::OnLocalExpiry => Awareness::NoSurprise,
                     _ => Awareness::Unaware,
                 })
             }

@@ -124,7 +124,7 @@ pub fn gives_up_when_refused(lock: &Resolved) -> bool {
     let setup = lock.setup();
     let has_deadline = lock.params().library.is_some_and(|it| it.params().deadline.is_some());
     let is_suspended = setup.workload.kind().is_leader()
-        && setup.library.sessions().suspends_leadership
+        && setup.client_rules.sessions().suspends_leadership
         && !has_deadline;
     is_suspended
         || matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.patience.is_some())

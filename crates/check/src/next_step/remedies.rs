@@ -5,7 +5,7 @@
 
 use locksim_analysis::run::{NEVER, Run, ServiceFaultKind};
 use locksim_model::{
-    ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Setup, Start, Unlock,
+    Check, ClientId, Duration, Ending, Fault, Outcome, OutcomeClass, Policy, Setup, Start, Unlock,
 };
 use locksim_params::{KEYS, Key, Params, Renewal, Resolved, Shutdown};
 
@@ -189,7 +189,9 @@ pub fn of_storage(run: &Run) -> Option<Remedy> {
         run.saved.last().is_some_and(|last| losers.iter().all(|it| last.parts.contains(it)))
     };
     // If tokens are on, and data is lost all the same, this is about the gap, not about one client.
-    let closing = safe.iter().find(|(_, run)| was_fenced && run.params().fence_reads);
+    let closing = safe.iter().find(|(_, run)| {
+        was_fenced && matches!(run.setup().check, Check::Fencing { on_reads: true, .. })
+    });
     let only_loser = losers.first().copied().filter(|_| losers.len() == 1);
     let (benefit, (means, run)) = (closing.map(|it| (Benefit::CloseGap, it)))
         .or_else(|| {

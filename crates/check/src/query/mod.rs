@@ -64,7 +64,7 @@ pub struct CheckQuery {
 
 /// A library or a bare service, with its defaults.
 pub fn usual_lock(library: Option<LibraryId>, service: ServiceKind) -> Params {
-    let own = library.filter(|it| it.entry().service == service);
+    let own = library.filter(|it| it.spec().service == service);
     let usual = own.map_or_else(|| presets::usual(service), LibraryId::params);
     only_lock(&usual)
 }
@@ -91,7 +91,7 @@ impl CheckQuery {
         let last = |key: &Key| pairs().filter(|(name, _)| name == key.name).last().map(|it| it.1);
         let library = last(&schema::LIBRARY).and_then(|word| LibraryId::from_word(&word));
         let service = (last(&schema::SERVICE).and_then(|word| ServiceKind::from_word(&word)))
-            .or(library.map(|it| it.entry().service));
+            .or(library.map(|it| it.spec().service));
         let mut reader =
             Reader::new(usual_lock(library, service.unwrap_or(Params::default().service)).into());
         let (mut needs, mut symptom) = (Needs::default(), None);
@@ -112,8 +112,7 @@ impl CheckQuery {
                 reader.notices.push(Notice::unknown(&name));
             }
         }
-        if let Some(library) =
-            library.map(LibraryId::entry).filter(|it| Some(it.service) != service)
+        if let Some(library) = library.map(LibraryId::spec).filter(|it| Some(it.service) != service)
         {
             let allowed = format!("{} with library={}", library.service.word(), library.id.word());
             reader.notices.push(Notice::bad(

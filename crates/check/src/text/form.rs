@@ -301,7 +301,7 @@ impl Input {
                 let library = LibraryId::from_word(text);
                 let bare = text.strip_prefix(BARE).and_then(ServiceKind::from_word);
                 let service =
-                    library.map(|it| it.entry().service).or(bare).unwrap_or(query.lock.service);
+                    library.map(|it| it.spec().service).or(bare).unwrap_or(query.lock.service);
                 next =
                     CheckQuery { symptom: None, ..query.with_lock(usual_lock(library, service)) };
             }

@@ -39,7 +39,7 @@ fn lengths(all: &'static [u64]) -> impl Strategy<Value = Duration> {
 
 /// Random checks. Every library and every bare service has its turn.
 pub fn checks() -> impl Iterator<Item = CheckQuery> {
-    let libraries = LibraryId::ALL.iter().map(|&it| usual_lock(Some(it), it.entry().service));
+    let libraries = LibraryId::ALL.iter().map(|&it| usual_lock(Some(it), it.spec().service));
     let locks = libraries.chain(ServiceKind::ALL.iter().map(|&it| usual_lock(None, it)));
     let settings = (
         option::of(lengths(&[2_000, 5_000, 12_000, 20_000, 45_000, 60_000, 120_000])),

@@ -15,8 +15,8 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use locksim_model::{
-    self, Anchor, Check, ClientId, EventKind, Fault, Node, Polling, Protocol, ReleaseMode, Start,
-    Time, Trace, Vigilance,
+    self, AbortPolicy, Anchor, Check, ClientId, EventKind, Fault, Node, Polling, Protocol,
+    ReleaseMode, Start, Time, Trace,
 };
 use locksim_params::Resolved;
 pub use process::CLIENT;
@@ -184,9 +184,9 @@ impl Stage {
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
                 lease: real(resolved.setup().service.requested_lease().unwrap_or_default()),
                 work: real(job.work),
-                renew: job.renewing == locksim_model::Renewing::Always,
+                renew: job.renewal == locksim_model::RenewalPolicy::Always,
                 check: job.checks_lease,
-                obey: job.vigilance == Vigilance::Clock,
+                obey: job.abort == AbortPolicy::OnLocalExpiry,
                 mark: matches!(resolved.setup().check, Check::Fencing { on_reads: true, .. }),
                 patience: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),

@@ -1,8 +1,8 @@
 //! What was seen of a run, put into the words of the model, so that the same judge can judge it.
 
 use locksim_model::{
-    ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Period, Protocol, Refusal,
-    RunEnd, ServerId, Time, Token, Trace, Version, Vigilance, WorkloadKind, Write,
+    AbortPolicy, ClientId, Event, EventKind, GaveUp, LockValue, Node, Outcome, Period, Protocol,
+    Refusal, RunEnd, ServerId, Time, Token, Trace, Version, WorkloadKind, Write,
 };
 use locksim_params::Resolved;
 
@@ -77,7 +77,7 @@ impl Record {
                     EventKind::Extended { until: until.in_run(self.start) }
                 }
                 ClientEventKind::LearnedLoss => EventKind::LearnedLoss {
-                    heeded: resolved.setup().clients[client].vigilance == Vigilance::Clock,
+                    heeded: resolved.setup().clients[client].abort == AbortPolicy::OnLocalExpiry,
                     assumed: false,
                 },
                 ClientEventKind::InDoubt => EventKind::InDoubt,

@@ -7,7 +7,7 @@ use crate::event_queue::Timer;
 use crate::fault::Anchor;
 use crate::node::Node;
 use crate::protocol::{LockEvent, LockOptions};
-use crate::setup::Vigilance;
+use crate::setup::AbortPolicy;
 use crate::time::Time;
 
 impl Client {
@@ -60,7 +60,7 @@ impl Client {
                 context.emit(me, EventKind::InDoubt);
                 if self.stands_by() {
                     self.stand_by(context);
-                } else if self.is_working() && self.setup.vigilance == Vigilance::Clock {
+                } else if self.is_working() && self.setup.abort == AbortPolicy::OnLocalExpiry {
                     self.give_up(GaveUp::InDoubt, context);
                 }
             }
@@ -74,7 +74,7 @@ impl Client {
                     context.emit(
                         me,
                         EventKind::LearnedLoss {
-                            heeded: self.setup.vigilance >= Vigilance::Library
+                            heeded: self.setup.abort >= AbortPolicy::OnLockLost
                                 && !matches!(self.phase, Phase::Hung { .. }),
                             assumed,
                         },
@@ -125,8 +125,8 @@ impl Client {
 
     /// Stops working if the client is to obey and knows that it may not rely on the lock.
     pub(super) fn stop_if_lease_over(&mut self, context: &mut Context) {
-        if self.setup.vigilance >= Vigilance::Library && self.is_working() {
-            let is_over = match self.setup.vigilance == Vigilance::Clock {
+        if self.setup.abort >= AbortPolicy::OnLockLost && self.is_working() {
+            let is_over = match self.setup.abort == AbortPolicy::OnLocalExpiry {
                 true => self.considers_lease_over(context.now),
                 false => self.hold.is_some_and(|hold| hold.lost),
             };
@@ -145,7 +145,7 @@ impl Client {
         if let Some(hold) = self
             .hold
             .as_mut()
-            .filter(|_| self.setup.vigilance == Vigilance::Clock && clock.was_set())
+            .filter(|_| self.setup.abort == AbortPolicy::OnLocalExpiry && clock.was_set())
         {
             let at = clock.when(hold.end, now);
             hold.look_at = Some(at);

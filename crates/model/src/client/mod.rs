@@ -13,7 +13,7 @@ use super::event_queue::Timer;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
 use super::protocol::LockClient;
-use super::setup::{ClientSetup, Renewing, Setup};
+use super::setup::{ClientSetup, RenewalPolicy, Setup};
 use super::time::{Duration, Time};
 use super::workload::{Occupation, Task, Workload};
 
@@ -152,7 +152,7 @@ impl Client {
     /// Whether its library still has a valid lease, and renews it.
     pub fn keeps_renewing(&self, now: Time) -> bool {
         self.phase == Phase::Leaking
-            || self.setup.renewing != Renewing::Never
+            || self.setup.renewal != RenewalPolicy::Never
                 && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
     }
 

@@ -8,7 +8,7 @@ use crate::fault::Anchor;
 use crate::message::Message;
 use crate::node::{Node, Period};
 use crate::protocol::LockOptions;
-use crate::setup::Renewing;
+use crate::setup::RenewalPolicy;
 use crate::time::{Duration, Time};
 use crate::workload::{AfterRelease, Task};
 
@@ -114,7 +114,7 @@ impl Client {
             return self.work(Duration::ZERO, context);
         }
         self.phase = Phase::Writing;
-        if self.setup.renewing == Renewing::UntilWrite {
+        if self.setup.renewal == RenewalPolicy::UntilWrite {
             self.protocol.stop_renewing();
         }
         let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));

@@ -6,7 +6,7 @@
 
 use super::worst_case::{A, slowest};
 use crate::protocol::{Protocol, SessionRules};
-use crate::setup::{Renewing, Setup};
+use crate::setup::{RenewalPolicy, Setup};
 use crate::time::Duration;
 
 /// How much worse than the tried runs any other run can be.
@@ -43,11 +43,14 @@ impl Margins {
 ///   up to one period late, and it counts the lease from a reply that was still in transit.
 fn sessions(lock: &Setup, rules: SessionRules) -> Margins {
     let (renewal, slowest) = (renewal(lock), slowest(lock));
-    let reconnect =
-        match lock.library.sessions().suspends_leadership && lock.workload.kind().is_leader() {
-            true => Duration::ZERO,
-            false => rules.connection.longest_reconnect() + lock.library.sessions().reconnect_delay,
-        };
+    let reconnect = match lock.client_rules.sessions().suspends_leadership
+        && lock.workload.kind().is_leader()
+    {
+        true => Duration::ZERO,
+        false => {
+            rules.connection.longest_reconnect() + lock.client_rules.sessions().reconnect_delay
+        }
+    };
     let confirms_session = rules.token_comes_with_grant
         && lock.workload.period().is_none()
         && slowest.longest_renewal() >= lock.granted_lease();
@@ -90,7 +93,7 @@ fn renewal(lock: &Setup) -> Margins {
     if lock.jitter.is_zero() {
         return Margins::default();
     }
-    let stops_at_write = lock.clients[A].renewing == Renewing::UntilWrite;
+    let stops_at_write = lock.clients[A].renewal == RenewalPolicy::UntilWrite;
     let pause = lock.jitter * 2 + only_if(stops_at_write, lock.longest_trip() * 2);
     Margins { pause, outage: pause + lock.renewal_timeout(), ..Margins::default() }
 }

@@ -6,7 +6,7 @@ use super::worst_case::{A, B, first_event, slowest};
 use crate::event::{EventKind, GaveUp};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
-use crate::setup::{ClientSetup, Renewing, Setup};
+use crate::setup::{ClientSetup, RenewalPolicy, Setup};
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
 
@@ -83,7 +83,7 @@ pub fn acquire_timeout(lock: &Setup) -> Limit {
     let endless = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
     let Protocol::Keys(rules) = lock.profile().protocol else { return endless };
     let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }
-        .map_clients(|_, it| ClientSetup { work: YEAR, renewing: Renewing::Never, ..it });
+        .map_clients(|_, it| ClientSetup { work: YEAR, renewal: RenewalPolicy::Never, ..it });
     let gives_up = |kind| kind == EventKind::GaveUp { why: GaveUp::OutOfTries };
     let wait =
         |seed| Some(first_event(Setup { seed, ..busy }, gives_up)?.since(lock.clients[B].start));

@@ -50,7 +50,7 @@ fn waiters_delete_any_key(lock: &Setup) -> bool {
     let profile = lock.profile();
     matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
         && profile.has_values
-        && !lock.library.keys().skips_cleanup
+        && !lock.client_rules.keys().skips_cleanup
 }
 
 /// A fault that a holder has to tolerate.

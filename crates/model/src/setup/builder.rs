@@ -1,6 +1,6 @@
 //! Creates a setup with default values, and derives one setup from another.
 
-use super::{ClientSetup, Clients, Renewing, Setup, Vigilance};
+use super::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
 use crate::fault::FaultList;
 use crate::node::ClientId;
 use crate::protocol::ClientRules;
@@ -36,11 +36,11 @@ impl Setup {
             clients: Clients::new(2, |id| ClientSetup {
                 start: ClientSetup::default_start(id),
                 work: Duration::from_millis(500),
-                renewing: if renews { Renewing::Always } else { Renewing::Never },
+                renewal: if renews { RenewalPolicy::Always } else { RenewalPolicy::Never },
                 checks_lease: false,
-                vigilance: Vigilance::None,
+                abort: AbortPolicy::Never,
             }),
-            library: ClientRules::Standard,
+            client_rules: ClientRules::Standard,
             interval: None,
             deadline: None,
             releases_at_shutdown: profile.library_releases,

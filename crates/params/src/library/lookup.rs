@@ -9,7 +9,7 @@ use crate::{Key, Keyword, Params, Query, schema};
 impl LibraryId {
     /// The run with this library and its defaults.
     pub fn params(self) -> Params {
-        let library = self.entry();
+        let library = self.spec();
         let params = Params { library: Some(self), service: library.service, ..Params::default() };
         let mut query = Query::from(params);
         for (key, text) in library.defaults {
@@ -62,7 +62,7 @@ pub struct BrokenRule {
 impl Params {
     /// The library of the clients, as long as the run has that library's service.
     pub fn library(&self) -> Option<&'static Library> {
-        self.library.map(LibraryId::entry).filter(|it| it.service == self.service)
+        self.library.map(LibraryId::spec).filter(|it| it.service == self.service)
     }
 
     /// The setting of its library for a key, if it has a library that uses one in this run.
@@ -106,7 +106,7 @@ mod tests {
     #[test]
     fn every_rule_is_about_a_field_of_its_library() {
         for library in Library::all() {
-            for Rule { key, .. } in (library.settings.rules)(&library.id.params()) {
+            for Rule { key, .. } in (library.rules)(&library.id.params()) {
                 assert!(library.fields.iter().any(|field| field.key == key), "{}", key.name);
             }
         }

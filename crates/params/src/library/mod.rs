@@ -8,11 +8,11 @@
 //!
 //! The [`Library`] spec adds the URL defaults and the texts that the checker shows.
 
-mod entry;
 mod field;
 mod lookup;
 mod settings;
 mod snippet;
+mod spec;
 
 mod client_go;
 mod curator;
@@ -25,20 +25,20 @@ mod redisson;
 mod redsync;
 mod shedlock;
 
-pub use entry::{
-    Field, Language, Library, ManualRemedy, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
-    Usage, When,
-};
 pub use lookup::BrokenRule;
 pub use settings::Relation;
 pub use snippet::Snippet;
+pub use spec::{
+    Field, Language, Library, ManualRemedy, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
+    Usage, When,
+};
 
 use crate::Keyword;
 pub use crate::library_id::LibraryId;
 
 impl LibraryId {
     /// Returns the library's spec.
-    pub fn entry(self) -> &'static Library {
+    pub fn spec(self) -> &'static Library {
         match self {
             LibraryId::ClientGo => &client_go::LIBRARY,
             LibraryId::Etcd => &etcd::LIBRARY,
@@ -62,7 +62,7 @@ impl LibraryId {
 impl Library {
     /// Returns all libraries, in the order in which the UI lists them.
     pub fn all() -> impl Iterator<Item = &'static Library> {
-        LibraryId::ALL.iter().map(|id| id.entry())
+        LibraryId::ALL.iter().map(|id| id.spec())
     }
 
     /// Returns the example client, or `None` if the library was never run. This is not a field, so
@@ -93,7 +93,7 @@ mod tests {
     fn client_rules_match_the_protocol_of_the_service() {
         for library in Library::all() {
             let setup = library.id.params().expand();
-            let pair = (setup.library, setup.profile().protocol);
+            let pair = (setup.client_rules, setup.profile().protocol);
             let is_match = matches!(
                 pair,
                 (ClientRules::Standard, _)

@@ -1,15 +1,14 @@
 //! What the libraries' `Settings` types share: validation rules and the abort behavior.
 
-use locksim_model::{ClientSetup, Duration, Setup, Vigilance};
+use locksim_model::{AbortPolicy, ClientSetup, Duration, Setup};
 
 use crate::schema::Key;
 
 /// Makes every client abort its work on at least the signals of `level`. This has no effect in a run
 /// without renewals, because only a renewal can reveal that the lock is lost.
-pub(super) fn abort_on(setup: &mut Setup, level: Vigilance) {
+pub(super) fn abort_on(setup: &mut Setup, level: AbortPolicy) {
     if setup.has_renewals() {
-        *setup =
-            setup.map_clients(|_, it| ClientSetup { vigilance: it.vigilance.max(level), ..it });
+        *setup = setup.map_clients(|_, it| ClientSetup { abort: it.abort.max(level), ..it });
     }
 }
 

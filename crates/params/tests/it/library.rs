@@ -36,7 +36,7 @@ fn every_field_reads_what_it_prints_and_explains_nonsense() {
             }
         }
     }
-    let shedlock = LibraryId::ShedLock.entry();
+    let shedlock = LibraryId::ShedLock.spec();
     for text in ["PT1H30M", "\"PT90M\"", "90m", "1h30m", "P0DT90M", "1.5 h", "5_400_000"] {
         let params = shedlock.fields[0].enter(text, &shedlock.id.params()).expect(text);
         assert_eq!(shedlock.fields[0].print(&params), "PT1H30M");
@@ -65,7 +65,7 @@ fn with(library: &Library, keys: &[&str]) -> Params {
 #[test]
 fn each_entry_is_in_its_place_and_names_only_keys_of_links() {
     for &id in LibraryId::ALL {
-        let library = id.entry();
+        let library = id.spec();
         assert_eq!((library.id, with(library, &[])), (id, *id.params().resolve().params()));
         for field in library.fields {
             assert!(KEYS.contains(&field.key), "{}", field.name);

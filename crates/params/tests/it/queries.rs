@@ -171,7 +171,7 @@ proptest! {
         ask in proptest::option::of(questions()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
-        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.entry().service == given.service);
+        let library = LibraryId::ALL.iter().copied().find(|it| embed && it.spec().service == given.service);
         let view = View { embed, theme, t, controls, quiz, ask, compare: None, veil: embed, present, exercise, impossible };
         let given = Params { library, ..given };
         let query = Query { params: given, view };

@@ -5,7 +5,7 @@ use crate::fault::Fault;
 use crate::limits::worst_case::{A, B, MICROSECOND, aligned, slowest, with_shared_connection};
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::SLOWEST_SEED;
-use crate::setup::{ClientSetup, Renewing, Setup, Vigilance};
+use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
 use crate::world::World;
 
@@ -20,7 +20,7 @@ pub fn of_holder(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     }
     // A check can meet any lapse of the lease: a leader has many, and jitter can move a single one.
     if (is_leader || !lock.jitter.is_zero()) && run.clients[A].checks_lease {
-        run = run.map_clients(|_, it| ClientSetup { vigilance: Vigilance::Clock, ..it });
+        run = run.map_clients(|_, it| ClientSetup { abort: AbortPolicy::OnLocalExpiry, ..it });
     }
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
     // The only random wait of a holder is the one before it reconnects its session.
@@ -51,7 +51,7 @@ fn with_a_like_b(run: &Setup) -> Option<Setup> {
 }
 
 fn all_renew_until_release(run: &Setup) -> bool {
-    run.clients.iter().all(|client| client.renewing == Renewing::Always)
+    run.clients.iter().all(|client| client.renewal == RenewalPolicy::Always)
 }
 
 /// Returns the run with longer work in place of its minimum hold, if both are renewed alike.

@@ -3,7 +3,7 @@
 //! It defines the protocol, so `crates/model/src/service/kubernetes.rs` has its timing. Its rules are those of
 //! `NewLeaderElector`.
 
-use locksim_model::{Duration, ServiceKind, Setup, Vigilance};
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -36,7 +36,7 @@ impl Settings {
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;
         setup.releases_at_shutdown = self.release_on_cancel;
-        abort_on(setup, Vigilance::Library);
+        abort_on(setup, AbortPolicy::OnLockLost);
     }
 
     fn rules(&self) -> Vec<Rule> {

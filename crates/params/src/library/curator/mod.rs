@@ -6,7 +6,7 @@
 //! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
 
 use locksim_model::{
-    ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup, Vigilance,
+    AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup,
 };
 
 use super::settings::abort_on;
@@ -40,7 +40,7 @@ impl Settings {
             service.max_session = self.max_session_timeout;
             service.tick = self.tick_time;
         }
-        setup.library = ClientRules::Sessions(SessionClientRules {
+        setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(100),
             reconnect_delay: Duration::from_secs(1),
             suspends_leadership: true,
@@ -48,7 +48,7 @@ impl Settings {
             requeues_on_expiry: true,
             ..SessionClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Library);
+        abort_on(setup, AbortPolicy::OnLockLost);
     }
 }
 

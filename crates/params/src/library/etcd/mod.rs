@@ -5,7 +5,7 @@
 //! its wait (`concurrency/election.go`), so the program does that.
 
 use locksim_model::{
-    ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup, Vigilance,
+    AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
 };
 
 use super::settings::abort_on;
@@ -29,11 +29,11 @@ impl Settings {
 
     fn configure(&self, setup: &mut Setup) {
         setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
-        setup.library = ClientRules::Sessions(SessionClientRules {
+        setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(500),
             ..SessionClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Library);
+        abort_on(setup, AbortPolicy::OnLockLost);
     }
 }
 

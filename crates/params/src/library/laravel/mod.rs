@@ -26,7 +26,7 @@ impl Settings {
             service.lease = self.expires_at;
             service.is_once_per_period = self.on_one_server;
         }
-        setup.library =
+        setup.client_rules =
             ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD });
     }
 }

@@ -4,7 +4,7 @@
 //! first try (`src/index.ts`), so the program makes each try a call of its own.
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Vigilance,
+    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
 };
 
 use super::settings::{Relation, Rule, abort_on};
@@ -46,14 +46,14 @@ impl Settings {
             service.polling.retry = self.retry_delay;
             service.nodes = self.servers;
         }
-        setup.library = ClientRules::Keys(KeyClientRules {
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
             retry_jitter: Some(Duration::from_millis(100)),
             request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Clock);
+        abort_on(setup, AbortPolicy::OnLocalExpiry);
     }
 
     fn rules(&self) -> Vec<Rule> {

@@ -7,7 +7,7 @@
 //! old primary's API (`ha.py`, `fetch_node_status`). Its rules are those of `config.py`,
 //! `_validate_and_adjust_timeouts`.
 
-use locksim_model::{ClientRules, Duration, ServiceKind, SessionClientRules, Setup, Vigilance};
+use locksim_model::{AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -33,7 +33,7 @@ impl Settings {
         setup.service = setup.service.with_lease(self.ttl);
         setup.interval = self.loop_wait;
         setup.deadline = self.retry_timeout;
-        setup.library = ClientRules::Sessions(SessionClientRules {
+        setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(100),
             deadline_margin: Duration::from_millis(2_800),
             ignores_late_replies: true,
@@ -41,7 +41,7 @@ impl Settings {
             suspends_leadership: true,
             ..SessionClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Library);
+        abort_on(setup, AbortPolicy::OnLockLost);
     }
 
     fn rules(&self) -> Vec<Rule> {

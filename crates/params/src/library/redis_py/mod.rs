@@ -4,7 +4,7 @@
 //! own.
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Vigilance,
+    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
 };
 
 use super::settings::abort_on;
@@ -31,13 +31,13 @@ impl Settings {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
             service.polling.retry = self.sleep;
         }
-        setup.library = ClientRules::Keys(KeyClientRules {
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
             skips_cleanup: true,
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Clock);
+        abort_on(setup, AbortPolicy::OnLocalExpiry);
     }
 }
 

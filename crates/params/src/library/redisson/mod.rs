@@ -31,7 +31,7 @@ impl Settings {
     fn configure(&self, setup: &mut Setup) {
         let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
         setup.service = setup.service.with_lease(lease);
-        setup.library = ClientRules::Keys(KeyClientRules {
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(200),
             resume_delay: Duration::from_millis(1_100),
             renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),

@@ -5,7 +5,7 @@
 //! second (`internal/pool`, `tryDial`).
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Vigilance,
+    AbortPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup,
 };
 
 use super::settings::abort_on;
@@ -42,14 +42,14 @@ impl Settings {
             service.polling.retry = self.retry_delay;
             service.nodes = self.servers;
         }
-        setup.library = ClientRules::Keys(KeyClientRules {
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::from_millis(100)),
             renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
             request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD
         });
-        abort_on(setup, Vigilance::Clock);
+        abort_on(setup, AbortPolicy::OnLocalExpiry);
     }
 }
 

@@ -44,7 +44,7 @@ impl Settings {
         {
             release.hold = self.lock_at_least_for;
         }
-        setup.library = ClientRules::Keys(KeyClientRules {
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             renewal_retry: RenewalRetry::Never,
             ..KeyClientRules::STANDARD

@@ -1,7 +1,7 @@
 //! Sentences about what a client knows of its lock.
 
 use locksim_analysis::moment::{Awareness, LockMoment, Rebuff, Renewed};
-use locksim_model::{ClientId, Policy, Renewing, Time};
+use locksim_model::{ClientId, Policy, RenewalPolicy, Time};
 
 use super::{Narrator, in_all, with_token};
 use crate::text::names::{exact, instant};
@@ -113,7 +113,7 @@ impl Narrator<'_> {
             )
         } else if renewed.is_gone {
             format!("{me} hears that its lease is renewed until {until}. But its lock is gone.")
-        } else if self.setup.clients[me].renewing == Renewing::Never {
+        } else if self.setup.clients[me].renewal == RenewalPolicy::Never {
             // A client that never renews its lock still keeps its session alive while it waits.
             format!("{me} renews its lease of {lease}, as it did while it waited. {ends}")
         } else {

@@ -1,7 +1,7 @@
 //! Sentences about what a client does with the lock.
 
 use locksim_analysis::moment::{ReadRole, WorkMoment};
-use locksim_model::{ClientId, GaveUp, Policy, Renewing, Skip, WorkloadKind};
+use locksim_model::{ClientId, GaveUp, Policy, RenewalPolicy, Skip, WorkloadKind};
 
 use super::{Narrator, with_token};
 use crate::text::names::quoted;
@@ -28,7 +28,7 @@ impl Narrator<'_> {
                 format!("{me} has done the job, and sends the e-mail.")
             }
             WorkMoment::Sent { token, .. } => {
-                let blocks = match self.setup.clients[me].renewing == Renewing::UntilWrite {
+                let blocks = match self.setup.clients[me].renewal == RenewalPolicy::UntilWrite {
                     true => " It blocks until the answer comes, so its renewals stop.",
                     false => "",
                 };
