@@ -70,7 +70,7 @@ fn lints(sh: &Shell) -> Result<()> {
         cmd!(sh, "cargo fmt --all --check").run()?;
         lint(sh, &[])?;
         let page = ["--target", WASM, "--no-default-features", "--features", "split"];
-        Ok(cmd!(sh, "cargo clippy --locked --package lock-simulator {page...} -- --deny warnings")
+        Ok(cmd!(sh, "cargo clippy --locked --bin lock-simulator {page...} -- --deny warnings")
             .run()?)
     })
 }

@@ -3,7 +3,7 @@
 use std::ops::Deref;
 
 use crate::resolved::Resolved;
-use crate::{Query, View};
+use crate::Query;
 
 /// A [`Query`] together with its validated runs.
 ///
@@ -41,12 +41,6 @@ impl ResolvedQuery {
         let mut query = self.entered;
         change(&mut query);
         query.resolve()
-    }
-
-    /// Returns the query with the values that its runs use in place of those that were entered.
-    pub fn effective(&self) -> Query {
-        let compare = self.compared.map(|run| *run.params());
-        Query { params: *self.run.params(), view: View { compare, ..self.view } }
     }
 }
 
