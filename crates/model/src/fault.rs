@@ -3,6 +3,7 @@
 
 pub(super) mod table;
 
+use std::fmt;
 use std::ops::Deref;
 
 use serde::Serialize;
@@ -230,8 +231,8 @@ impl Start {
     }
 }
 
-/// At most [`FaultList::MOST`] faults, in the order in which a link lists them.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+/// At most [`FaultList::MOST`] faults, in the order in which they were added.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct FaultList {
     list: [Fault; FaultList::MOST],
     len: usize,
@@ -270,6 +271,12 @@ impl Deref for FaultList {
 
     fn deref(&self) -> &[Fault] {
         &self.list[..self.len]
+    }
+}
+
+impl fmt::Debug for FaultList {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self[..].fmt(out)
     }
 }
 

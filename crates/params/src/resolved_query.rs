@@ -2,8 +2,8 @@
 
 use std::ops::Deref;
 
-use crate::resolved::Resolved;
 use crate::Query;
+use crate::resolved::Resolved;
 
 /// A [`Query`] together with its validated runs.
 ///

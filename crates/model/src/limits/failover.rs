@@ -2,7 +2,7 @@
 
 use super::limit::{Limit, NoLimit};
 use super::margin::Margins;
-use super::worst_case::{A, B, MICROSECOND, aligned, first_event, slowest};
+use super::worst_case::{A, B, MICROSECOND, aligned, first_event, lock_of, slowest};
 use crate::event::EventKind;
 use crate::fault::{Fault, FaultKind, Start, Target};
 use crate::outcome::{Ending, Outcome};
@@ -14,11 +14,11 @@ use crate::time::{Duration, Time};
 const SEEDS: u32 = 256;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
-/// `lock` must have no faults.
 ///
 /// The holder crashes right after it has requested a full lease, and the next client just misses the
 /// expiry. That client never gives up.
-pub fn failover_time(lock: &Setup) -> Limit {
+pub fn failover_time(setup: &Setup) -> Limit {
+    let lock = &lock_of(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
     let waits = lock.workload.period().is_none();
     let mut lock = slowest(lock).with_first_clients(2);

@@ -31,7 +31,7 @@ impl Limit {
 pub enum NoLimit {
     /// The wait never ends, or the holder tolerates a fault of any duration.
     Unbounded,
-    /// No duration works, not even zero.
+    /// No duration works, not even zero, for example because the work outlasts a lease that nobody renews.
     Impossible,
     /// The limit was not computed, for example because a run would take too many steps.
     Unknown,

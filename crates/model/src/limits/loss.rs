@@ -2,7 +2,7 @@
 
 use super::tolerance::{Disruption, Injection};
 use super::worst_case::{
-    A, B, MICROSECOND, aligned, first_event, has_too_many_renewals, with_shared_connection,
+    A, B, MICROSECOND, aligned, first_event, has_too_many_renewals, lock_of, with_shared_connection,
 };
 use crate::event::EventKind;
 use crate::fault::{Anchor, Extent, Fault, FaultKind, Route, Start, Target};
@@ -32,7 +32,7 @@ impl DataLoss {
         if setup.guarantee() == Guarantee::Always {
             return DataLoss::RuledOut;
         }
-        let found = (!has_too_many_renewals(setup)).then(|| find(setup.with_faults([])));
+        let found = (!has_too_many_renewals(setup)).then(|| find(setup));
         found.flatten().map_or(DataLoss::NotFound, DataLoss::Found)
     }
 
@@ -50,12 +50,12 @@ fn loses(run: &Setup) -> bool {
     outcome.lost_updates + outcome.duplicates > 0
 }
 
-fn find(given: Setup) -> Option<Setup> {
-    let (lock, profile) = (given.with_default_starts(), given.profile());
+fn find(setup: &Setup) -> Option<Setup> {
+    let (lock, profile) = (lock_of(setup), setup.profile());
     // The timers of a scheduled job are a part of its lock.
     let is_scheduled = lock.workload.kind().is_scheduled();
     let without_fault = [
-        is_scheduled.then_some(given),
+        is_scheduled.then(|| setup.with_faults([])),
         profile.is_pooled().then(|| with_shared_connection(&lock)),
         Some(lock),
     ];

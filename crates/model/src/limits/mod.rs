@@ -2,9 +2,12 @@
 //! whether one fault can lose data.
 //!
 //! [`Limits::of`] computes all of these, and the functions of this module compute one each. Every
-//! answer comes with a *witness*: a [`Setup`] that shows it when it is run.
+//! answer comes with a *witness*: a [`Setup`] that shows it when it is run. A witness has the
+//! worst timing, so its start times, latency and seed can differ from yours. Its holder is client A,
+//! which may have waited in the queue behind B.
 //!
 //! All limits assume one fault at its worst moment, and that each client acquires the lock once.
+//! They ignore the faults and the start times of the setup, and add a second client if it has only one.
 //! Client A may behave differently from the others, which are taken to behave like client B.
 
 mod failover;
@@ -60,7 +63,7 @@ impl Limits {
     ///
     /// This takes thousands of runs, which is usually a few milliseconds in a release build.
     pub fn of(setup: &Setup) -> Limits {
-        let lock = setup.with_faults([]).with_default_starts();
+        let lock = worst_case::lock_of(setup);
         let is_known = !has_too_many_renewals(&lock);
         let known = |limit: &dyn Fn() -> Limit| match is_known {
             true => limit(),

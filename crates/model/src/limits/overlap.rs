@@ -3,7 +3,7 @@
 use super::limit::{Limit, NoLimit};
 use super::margin::Margins;
 use super::tolerance::{Disruption, ToleranceSearch};
-use super::worst_case::{A, MICROSECOND};
+use super::worst_case::{A, MICROSECOND, lock_of};
 use crate::event::{Event, EventKind};
 use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageForm, Start, Target};
 use crate::setup::Setup;
@@ -14,8 +14,9 @@ const PARTITION: Fault =
     Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::Forever);
 
 /// Returns the longest time for which a partitioned leader keeps working after its lock is free. It is
-/// zero if the leader always steps down first. `lock` must have no faults.
-pub fn leader_overlap(lock: &Setup) -> Limit {
+/// zero if the leader always steps down first.
+pub fn leader_overlap(setup: &Setup) -> Limit {
+    let lock = &lock_of(setup);
     let search = injection_points(lock);
     let mut worst = Limit {
         duration: Ok(Duration::ZERO),

@@ -2,7 +2,7 @@
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
-use super::worst_case::{A, B, first_event, slowest};
+use super::worst_case::{A, B, first_event, lock_of, slowest};
 use crate::event::{EventKind, GaveUp};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
@@ -17,8 +17,9 @@ const SEEDS: u32 = 8;
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
 
 /// Returns the longest work during which a holder keeps its lock without any fault, in whole
-/// milliseconds. `lock` must have no faults.
-pub fn max_work(lock: &Setup) -> Limit {
+/// milliseconds.
+pub fn max_work(setup: &Setup) -> Limit {
+    let lock = &lock_of(setup);
     let idle = ToleranceSearch::new(&lock.with_work(Duration::ZERO), Disruption::Pause);
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
@@ -45,7 +46,7 @@ pub fn max_work(lock: &Setup) -> Limit {
 /// Returns the run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
 /// time, because a job is only protected by its work while that lasts.
 pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
-    let pair = lock.with_first_clients(2).with_work(Duration::ZERO);
+    let pair = lock_of(lock).with_first_clients(2).with_work(Duration::ZERO);
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
@@ -79,7 +80,8 @@ pub fn hold_ends_in_period(lock: &Setup) -> bool {
 }
 
 /// Returns how long a waiter with a limited number of attempts tries to acquire the lock, at the least.
-pub fn acquire_timeout(lock: &Setup) -> Limit {
+pub fn acquire_timeout(setup: &Setup) -> Limit {
+    let lock = &lock_of(setup);
     let endless = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
     let Protocol::Keys(rules) = lock.profile().protocol else { return endless };
     let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }

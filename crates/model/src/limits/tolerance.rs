@@ -10,7 +10,7 @@ use monitor::LeaseMonitor;
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::margin::Margins;
-use super::worst_case::{A, MICROSECOND};
+use super::worst_case::{A, MICROSECOND, lock_of};
 use crate::fault::{Anchor, Fault, OutageForm, Start};
 use crate::node::Node;
 use crate::protocol::{Protocol, ReleaseMode};
@@ -24,14 +24,15 @@ use crate::world::World;
 const MAX_INJECTION_POINTS: u64 = 400;
 
 /// Returns the longest process pause during which a holder always keeps the lock, in whole
-/// milliseconds. `lock` must have no faults.
+/// milliseconds.
 pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
 
 /// Returns the longest outage of one form during which a holder always keeps the lock, in whole
-/// milliseconds. `lock` must have no faults.
-pub fn outage_tolerance(lock: &Setup, form: OutageForm) -> Limit {
+/// milliseconds.
+pub fn outage_tolerance(setup: &Setup, form: OutageForm) -> Limit {
+    let lock = &lock_of(setup);
     if form == OutageForm::Forget {
         // The lock is gone when the servers stop, however soon they are back.
         let restart = form.lasting(Duration::from_millis(100)).starting(Start::on(A, Anchor::Work));
@@ -113,8 +114,9 @@ pub struct ToleranceSearch {
 }
 
 impl ToleranceSearch {
-    /// Prepares the search. `lock` must have no faults.
-    pub fn new(lock: &Setup, disruption: Disruption) -> ToleranceSearch {
+    /// Prepares the search.
+    pub fn new(setup: &Setup, disruption: Disruption) -> ToleranceSearch {
+        let lock = &lock_of(setup);
         let margins = Margins::of(lock);
         ToleranceSearch {
             runs: runs::of_holder(lock, disruption.is_outage()),

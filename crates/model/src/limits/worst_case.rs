@@ -2,7 +2,7 @@
 
 use crate::event::EventKind;
 use crate::node::ClientId;
-use crate::setup::Setup;
+use crate::setup::{Clients, Setup};
 use crate::time::{Duration, Time};
 use crate::world::World;
 
@@ -17,6 +17,13 @@ pub fn has_too_many_renewals(lock: &Setup) -> bool {
     let lease = lock.profile().finite_lease();
     let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
     lock.has_renewals() && (lease > lock.nominal_interval(lease) * MOST || is_patient)
+}
+
+/// Returns the lock of `setup` without what happens to it: no faults, at least two clients, and default
+/// starts, so that A acquires the lock first. Every limit is computed from this.
+pub(super) fn lock_of(setup: &Setup) -> Setup {
+    let clients = Clients::new(setup.clients.count().max(2), |id| setup.clients[id]);
+    Setup { clients, ..*setup }.with_faults([]).with_default_starts()
 }
 
 /// Returns the setup on a network where every message takes as long as it can.

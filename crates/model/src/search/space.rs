@@ -111,7 +111,11 @@ impl SearchSpace {
             + setup.handover()
             + setup.longest_trip() * 5;
         let span = setup.last_start().since(setup.first_start());
-        let own = setup.faults.iter().fold(span, |sum, fault| sum + fault.length());
+        let own = setup
+            .faults
+            .iter()
+            .filter_map(|it| it.length().finite())
+            .fold(span, |sum, it| sum + it);
         (tenure * 2 + own).max(self.covered).round_up(Duration::from_secs(1)).min(self.horizon)
     }
 

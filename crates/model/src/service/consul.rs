@@ -1,23 +1,4 @@
-//! Consul: a key that a session has acquired, as the Go client and `consul lock` use it.
-//!
-//! What the model follows, by the sources of Consul:
-//!
-//! - A session's TTL is 10 s to 24 h. Consul refuses others; here the nearest one counts.
-//! - The leader ends a session twice its TTL after the last renewal, by a monotonic timer. A new
-//!   leader starts every timer again (`agent/consul/session_ttl.go`).
-//! - If a session ends while it has the key, nobody gets that for the lock-delay, 15 s by default.
-//!   A release frees it at once (`state/kvs.go`, `state/delay.go`).
-//! - A waiter that meets the lock-delay sleeps for 5 s, and tries again (`api/lock.go`).
-//! - A holder renews after half the TTL (`Session.RenewPeriodic`). It learns of a loss only by
-//!   watching the key (`Lock.monitorLock`). That query can block for 5 min (consul#1843). Here a
-//!   holder that hears nothing gives up that long after its session can have ended.
-//! - If that query fails, `consul lock` repeats it three times, a second apart, and then gives up
-//!   (`-monitor-retry`). The Go client by itself gives up at the first error.
-//! - The token is the key's `ModifyIndex` at the grant. `LockIndex` is none: it starts again when
-//!   the key is deleted.
-//!
-//! Left out: health checks, which end the session of a failed node sooner, and that a waiter
-//! ends at an error. Any waiter may win: here it is the first.
+//! The options and the rules of Consul.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
@@ -28,7 +9,26 @@ const RETRY: Duration = Duration::from_secs(5);
 const MONITOR_RETRIES: Duration = Duration::from_secs(3);
 const BLOCKING_QUERY: Duration = Duration::from_secs(300);
 
-/// The options of Consul.
+/// Consul: a key that a session has acquired, as the Go client and `consul lock` use it.
+///
+/// What the model follows, by the sources of Consul:
+///
+/// - A session's TTL is 10 s to 24 h. Consul refuses others; here the nearest one counts.
+/// - The leader ends a session twice its TTL after the last renewal, by a monotonic timer. A new
+///   leader starts every timer again (`agent/consul/session_ttl.go`).
+/// - If a session ends while it has the key, nobody gets that for the lock-delay, 15 s by default.
+///   A release frees it at once (`state/kvs.go`, `state/delay.go`).
+/// - A waiter that meets the lock-delay sleeps for 5 s, and tries again (`api/lock.go`).
+/// - A holder renews after half the TTL (`Session.RenewPeriodic`). It learns of a loss only by
+///   watching the key (`Lock.monitorLock`). That query can block for 5 min (consul#1843). Here a
+///   holder that hears nothing gives up that long after its session can have ended.
+/// - If that query fails, `consul lock` repeats it three times, a second apart, and then gives up
+///   (`-monitor-retry`). The Go client by itself gives up at the first error.
+/// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is none: it starts again when
+///   the key is deleted.
+///
+/// Left out: health checks, which end the session of a failed node sooner, and that a waiter
+/// ends at an error. Any waiter may win: here it is the first.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Consul {
     /// The lease that clients ask for.

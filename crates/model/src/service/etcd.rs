@@ -1,34 +1,4 @@
-//! etcd: a key under a lease, as its `concurrency` package makes it.
-//!
-//! What the model follows, by the sources of etcd 3.6:
-//!
-//! - A lease counts whole seconds, and at least one and a half election timeouts: 2 s at the
-//!   defaults (`server/etcdserver/server.go`, `minLeaseTTL`).
-//! - The leader measures it with its monotonic clock. It is over exactly when its TTL has passed
-//!   (`server/lease/lessor.go`, `Lease.expired`).
-//! - The lessor looks for leases that are over every 500 ms and has them revoked then
-//!   (`lessor.runLoop`), which deletes the keys attached to them.
-//! - A renewal gives the full TTL again. For a lease that is over but not yet revoked it waits
-//!   for the revocation and then fails (`lessor.Renew`).
-//! - A session renews its lease from a goroutine of its own, whatever the program does
-//!   (`client/v3/concurrency/session.go`, `NewSession`).
-//! - A waiter watches the key created last before its own, and looks for its own key once that is
-//!   gone (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`). That last look came in December
-//!   2019, with 3.5. Without this check (`recheck=off`), a waiter that had lost its key wrongly
-//!   believed that it had the lock (etcd#11456). Version 3.4 still has this bug.
-//! - The token is the revision that created the client's key. It is fixed when the client joins
-//!   the queue.
-//! - A new leader gives every lease its full TTL again, and an election timeout on top of it
-//!   (`lessor.Promote`): checkpoints of leases are off by default. So no lease ends during an
-//!   outage in which the cluster has no leader.
-//! - A client that renews automatically treats its lease as lost one full TTL after the last
-//!   answer. It checks that once a second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
-//!   has a monotonic reading, so a wall clock that is set changes nothing.
-//! - A leader that is cut off from its followers cannot renew leases, since it must first confirm
-//!   with them that it still leads (`EtcdServer.LeaseRenew`, `ensureLeadership`; etcd#16822).
-//!
-//! Left out: the round trips that grant the lease and confirm an uncontended lock, the time that
-//! Raft takes to commit, and other traffic, so tokens are consecutive.
+//! The options and the rules of etcd.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
@@ -39,7 +9,37 @@ const LOOK: Duration = Duration::from_secs(1);
 const ELECTION_TIMEOUT: Duration = Duration::from_millis(1_000);
 const LEAST_LEASE: Duration = Duration::from_secs(2);
 
-/// The options of Etcd.
+/// etcd: a key under a lease, as its `concurrency` package makes it.
+///
+/// What the model follows, by the sources of etcd 3.6:
+///
+/// - A lease counts whole seconds, and at least one and a half election timeouts: 2 s at the
+///   defaults (`server/etcdserver/server.go`, `minLeaseTTL`).
+/// - The leader measures it with its monotonic clock. It is over exactly when its TTL has passed
+///   (`server/lease/lessor.go`, `Lease.expired`).
+/// - The lessor looks for leases that are over every 500 ms and has them revoked then
+///   (`lessor.runLoop`), which deletes the keys attached to them.
+/// - A renewal gives the full TTL again. For a lease that is over but not yet revoked it waits
+///   for the revocation and then fails (`lessor.Renew`).
+/// - A session renews its lease from a goroutine of its own, whatever the program does
+///   (`client/v3/concurrency/session.go`, `NewSession`).
+/// - A waiter watches the key created last before its own, and looks for its own key once that is
+///   gone (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`). That last look came in December
+///   2019, with 3.5. Without this check (`recheck=off`), a waiter that had lost its key wrongly
+///   believed that it had the lock (etcd#11456). Version 3.4 still has this bug.
+/// - The token is the revision that created the client's key. It is fixed when the client joins
+///   the queue.
+/// - A new leader gives every lease its full TTL again, and an election timeout on top of it
+///   (`lessor.Promote`): checkpoints of leases are off by default. So no lease ends during an
+///   outage in which the cluster has no leader.
+/// - A client that renews automatically treats its lease as lost one full TTL after the last
+///   answer. It checks that once a second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
+///   has a monotonic reading, so a wall clock that is set changes nothing.
+/// - A leader that is cut off from its followers cannot renew leases, since it must first confirm
+///   with them that it still leads (`EtcdServer.LeaseRenew`, `ensureLeadership`; etcd#16822).
+///
+/// Left out: the round trips that grant the lease and confirm an uncontended lock, the time that
+/// Raft takes to commit, and other traffic, so tokens are consecutive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Etcd {
     /// The lease that clients ask for.

@@ -1,36 +1,36 @@
-//! Kubernetes: a Lease object, as the leader election of client-go uses it.
-//!
-//! What the model follows, by the sources of client-go (`tools/leaderelection/leaderelection.go`):
-//!
-//! - `lease`, `deadline` and `interval` are LeaseDuration, RenewDeadline and RetryPeriod. The
-//!   components of Kubernetes use 15, 10 and 2 s, and the defaults here keep that ratio. The
-//!   Lease counts whole seconds, rounded down (`LeaseDurationSeconds`).
-//! - The API server never ends a lease. An update needs the current `resourceVersion`.
-//! - A waiter reads the Lease after every RetryPeriod and up to 120 % more (`JitterFactor`). It
-//!   takes over when it has seen no change for a lease, by its monotonic clock (`isLeaseValid`).
-//! - A holder renews one RetryPeriod after its last success. It tries until its deadline, even if
-//!   it sees another holder. If it finds the Lease free, it takes it again, and no callback says
-//!   so (`renew`, `tryAcquireOrRenew`). The program then still has its old token.
-//! - The deadline cancels a request that is under way. So a holder gives up if it freezes during a
-//!   renewal until its deadline is over. Between two renewals, the same freeze starts no deadline.
-//! - A request that hangs times out after half the deadline (`resourcelock.NewFromKubeconfig`).
-//!   A renewal then reads the Lease, so two such requests use up the deadline.
-//! - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
-//!   once. Version 0.37 asks only its cached copy whether it is the holder, so it can clear the
-//!   name of its successor (`tryRelease`; here `release=naive`).
-//! - At its deadline, such a leader first reads the Lease for that release, and only then stops
-//!   (`renew`). If the read hangs, it leads for half a deadline more.
-//! - The token is `leaseTransitions`. It rises whenever the holder changes.
-//! - The Lease is stored in etcd, and survives an election there.
-//!
-//! Left out: a Lease that is deleted, two processes with one identity, and the read before a
-//! release at a shutdown.
+//! The options and the rules of Kubernetes.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{Protocol, RecordRules, ReleaseMode};
 use crate::time::Duration;
 
-/// The options of a Lease of Kubernetes.
+/// Kubernetes: a Lease object, as the leader election of client-go uses it.
+///
+/// What the model follows, by the sources of client-go (`tools/leaderelection/leaderelection.go`):
+///
+/// - `lease`, `deadline` and `interval` are LeaseDuration, RenewDeadline and RetryPeriod. The
+///   components of Kubernetes use 15, 10 and 2 s, and the defaults here keep that ratio. The
+///   Lease counts whole seconds, rounded down (`LeaseDurationSeconds`).
+/// - The API server never ends a lease. An update needs the current `resourceVersion`.
+/// - A waiter reads the Lease after every RetryPeriod and up to 120 % more (`JitterFactor`). It
+///   takes over when it has seen no change for a lease, by its monotonic clock (`isLeaseValid`).
+/// - A holder renews one RetryPeriod after its last success. It tries until its deadline, even if
+///   it sees another holder. If it finds the Lease free, it takes it again, and no callback says
+///   so (`renew`, `tryAcquireOrRenew`). The program then still has its old token.
+/// - The deadline cancels a request that is under way. So a holder gives up if it freezes during a
+///   renewal until its deadline is over. Between two renewals, the same freeze starts no deadline.
+/// - A request that hangs times out after half the deadline (`resourcelock.NewFromKubeconfig`).
+///   A renewal then reads the Lease, so two such requests use up the deadline.
+/// - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
+///   once. Version 0.37 asks only its cached copy whether it is the holder, so it can clear the
+///   name of its successor (`tryRelease`; here `release=naive`).
+/// - At its deadline, such a leader first reads the Lease for that release, and only then stops
+///   (`renew`). If the read hangs, it leads for half a deadline more.
+/// - The token is `leaseTransitions`. It rises whenever the holder changes.
+/// - The Lease is stored in etcd, and survives an election there.
+///
+/// Left out: a Lease that is deleted, two processes with one identity, and the read before a
+/// release at a shutdown.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Kubernetes {
     /// The lease that clients ask for.

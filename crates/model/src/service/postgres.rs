@@ -1,26 +1,4 @@
-//! PostgreSQL: an advisory lock.
-//!
-//! What the model follows, by the documentation of PostgreSQL 15 and of PgBouncer:
-//!
-//! - `pg_advisory_lock` holds the lock until it is unlocked or the session ends ("Explicit
-//!   Locking"). There is no lease and no token. Waiters get it in their order (`lmgr/README`).
-//!   A scheduled job uses `pg_try_advisory_lock`.
-//! - The kernel closes the connection of a process that dies, and answers for one that is frozen.
-//!   Only TCP keepalive notices a host that is gone (`tcp_keepalives_idle`). Here it counts from
-//!   the cut. A connection that was idle before ends sooner.
-//! - A holder learns of the end of its session at its next query. PostgreSQL has no usual library
-//!   for leaders. Here a leader checks its lock every 5 s, and gives up after 10 s of silence.
-//! - Advisory locks are not in the WAL, so a promoted standby has none ("Hot Standby").
-//! - A write in the session of the lock cannot commit once the lock is gone (`storage=transaction`).
-//! - With `pool_mode = transaction`, the lock belongs to a connection of the pool. Any client on
-//!   that connection gets it too, and each lock needs an unlock there. Here every second
-//!   statement runs on it, at random. A lock inside a transaction (`pg_advisory_xact_lock`) keeps
-//!   its connection, so `storage=transaction` is not affected.
-//!
-//! Left out: `idle_session_timeout`, which is off by default; that a process which dies during a
-//! query keeps the lock until the query ends; that PgBouncer closes a connection after 10 idle
-//! minutes or an hour of use; and commits that a failover loses. A cut stops only the messages
-//! about the lock.
+//! The options and the rules of PostgreSQL.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{ConnectionRules, Protocol};
@@ -29,7 +7,29 @@ use crate::time::Duration;
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 const CHECK_DEADLINE: Duration = Duration::from_secs(10);
 
-/// The options of an advisory lock of PostgreSQL.
+/// PostgreSQL: an advisory lock.
+///
+/// What the model follows, by the documentation of PostgreSQL 15 and of PgBouncer:
+///
+/// - `pg_advisory_lock` holds the lock until it is unlocked or the session ends ("Explicit
+///   Locking"). There is no lease and no token. Waiters get it in their order (`lmgr/README`).
+///   A scheduled job uses `pg_try_advisory_lock`.
+/// - The kernel closes the connection of a process that dies, and answers for one that is frozen.
+///   Only TCP keepalive notices a host that is gone (`tcp_keepalives_idle`). Here it counts from
+///   the cut. A connection that was idle before ends sooner.
+/// - A holder learns of the end of its session at its next query. PostgreSQL has no usual library
+///   for leaders. Here a leader checks its lock every 5 s, and gives up after 10 s of silence.
+/// - Advisory locks are not in the WAL, so a promoted standby has none ("Hot Standby").
+/// - A write in the session of the lock cannot commit once the lock is gone (`storage=transaction`).
+/// - With `pool_mode = transaction`, the lock belongs to a connection of the pool. Any client on
+///   that connection gets it too, and each lock needs an unlock there. Here every second
+///   statement runs on it, at random. A lock inside a transaction (`pg_advisory_xact_lock`) keeps
+///   its connection, so `storage=transaction` is not affected.
+///
+/// Left out: `idle_session_timeout`, which is off by default; that a process which dies during a
+/// query keeps the lock until the query ends; that PgBouncer closes a connection after 10 idle
+/// minutes or an hour of use; and commits that a failover loses. A cut stops only the messages
+/// about the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Postgres {
     /// Whether each statement may run on another connection of a pool.

@@ -1,40 +1,40 @@
-//! Redis: one server, and a key with a time to live.
-//!
-//! What the model follows, by the sources and the documentation of Redis 8:
-//!
-//! - `SET key value NX PX ttl` succeeds if there is no such key. The key's end is an absolute
-//!   time in milliseconds by the server's wall clock, and the key is gone once the clock shows
-//!   *more* than that, so at exactly its TTL it is still there (`db.c`, `keyIsExpired`).
-//! - A client releases with the documented script, which deletes the key only if it still holds
-//!   the client's own random value; it extends it in the same way. Nothing renews a key by itself.
-//! - Replication is asynchronous: a replica is behind by `lag`. One that is promoted lacks the
-//!   writes of that time: locks, renewals, releases, and steps of the counter for tokens
-//!   (documentation of replication, and of `WAIT`). Here it takes over at once. Sentinel first
-//!   waits 30 s by default (`down-after-milliseconds`).
-//! - A primary that was cut off from its replicas and from Sentinel goes on taking writes of the
-//!   clients that still reach it, until it hears of the new one. Then it forgets them
-//!   (documentation of Sentinel; `min-replicas-to-write` bounds that time).
-//! - A client takes the end of its lease from its wall clock, as node-redlock does (`Date.now`).
-//! - Without `PX`, the key never expires. That is the default of redis-py's `Lock`.
-//! - A server that restarts without having kept its keys on disk has lost them.
-//!
-//! Four variants found in real code, some of them bugs, are options: a token from a counter,
-//! incremented by the script that sets the key, as in Redisson's `RFencedLock`; a release that
-//! deletes the key without looking whose it is (laravel/framework#26213); an extension that sets
-//! the key anew if it is gone (redlock-rb#36); and one by `PEXPIRE` alone, which gives the key more
-//! time without looking whose it is.
-//!
-//! Laravel's `onOneServer()` is an option too (`once=on`). It sets a second key, whose name has the
-//! time at which the job is due, and never deletes it. The model takes both keys in one step,
-//! and leaves out that the second one expires after an hour.
-//!
-//! Left out: servers that keep their keys on disk.
+//! The options and the rules of Redis.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// The options of Redis.
+/// Redis: one server, and a key with a time to live.
+///
+/// What the model follows, by the sources and the documentation of Redis 8:
+///
+/// - `SET key value NX PX ttl` succeeds if there is no such key. The key's end is an absolute
+///   time in milliseconds by the server's wall clock, and the key is gone once the clock shows
+///   *more* than that, so at exactly its TTL it is still there (`db.c`, `keyIsExpired`).
+/// - A client releases with the documented script, which deletes the key only if it still holds
+///   the client's own random value; it extends it in the same way. Nothing renews a key by itself.
+/// - Replication is asynchronous: a replica is behind by `lag`. One that is promoted lacks the
+///   writes of that time: locks, renewals, releases, and steps of the counter for tokens
+///   (documentation of replication, and of `WAIT`). Here it takes over at once. Sentinel first
+///   waits 30 s by default (`down-after-milliseconds`).
+/// - A primary that was cut off from its replicas and from Sentinel goes on taking writes of the
+///   clients that still reach it, until it hears of the new one. Then it forgets them
+///   (documentation of Sentinel; `min-replicas-to-write` bounds that time).
+/// - A client takes the end of its lease from its wall clock, as node-redlock does (`Date.now`).
+/// - Without `PX`, the key never expires. That is the default of redis-py's `Lock`.
+/// - A server that restarts without having kept its keys on disk has lost them.
+///
+/// Four variants found in real code, some of them bugs, are options: a token from a counter,
+/// incremented by the script that sets the key, as in Redisson's `RFencedLock`; a release that
+/// deletes the key without looking whose it is (laravel/framework#26213); an extension that sets
+/// the key anew if it is gone (redlock-rb#36); and one by `PEXPIRE` alone, which gives the key more
+/// time without looking whose it is.
+///
+/// Laravel's `onOneServer()` is an option too (`once=on`). It sets a second key, whose name has the
+/// time at which the job is due, and never deletes it. The model takes both keys in one step,
+/// and leaves out that the second one expires after an hour.
+///
+/// Left out: servers that keep their keys on disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Redis {
     /// The time to live of the key. With [`Duration::FOREVER`], it never expires.

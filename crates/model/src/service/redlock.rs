@@ -1,26 +1,26 @@
-//! Redlock: a majority of Redis servers that know nothing of each other.
-//!
-//! What the model follows, by the description in the documentation of Redis:
-//!
-//! - Each server holds a key, as a single [Redis](super::redis) does. A client holds the lock while
-//!   a majority of them store its value.
-//! - It asks all servers at once. It waits 50 ms for an answer, or 2.5 times the one-way latency if
-//!   that is longer.
-//! - It may rely on the lock for the time to live, less the time that it took to get it, less an
-//!   allowance for clocks that run at different rates: one percent and 2 ms, as in the
-//!   implementations that the documentation lists.
-//! - It looks at its wall clock for that, as node-redlock does (`Date.now`). Others use a monotonic
-//!   one, as redlock-rb does.
-//! - After a failure it unlocks all servers and tries again after a random delay.
-//! - A server that has lost its memory is to stay away until every key that it may have known is
-//!   over (`restart=delayed`).
+//! The options and the rules of Redlock.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::node::ServerId;
 use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// The options of Redlock.
+/// Redlock: a majority of Redis servers that know nothing of each other.
+///
+/// What the model follows, by the description in the documentation of Redis:
+///
+/// - Each server holds a key, as a single [Redis](super::redis) does. A client holds the lock while
+///   a majority of them store its value.
+/// - It asks all servers at once. It waits 50 ms for an answer, or 2.5 times the one-way latency if
+///   that is longer.
+/// - It may rely on the lock for the time to live, less the time that it took to get it, less an
+///   allowance for clocks that run at different rates: one percent and 2 ms, as in the
+///   implementations that the documentation lists.
+/// - It looks at its wall clock for that, as node-redlock does (`Date.now`). Others use a monotonic
+///   one, as redlock-rb does.
+/// - After a failure it unlocks all servers and tries again after a random delay.
+/// - A server that has lost its memory is to stay away until every key that it may have known is
+///   over (`restart=delayed`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Redlock {
     /// The lease that clients ask for.

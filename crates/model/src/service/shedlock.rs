@@ -1,28 +1,28 @@
-//! ShedLock: a row with an expiry in an SQL database.
-//!
-//! What the model follows, by the sources of ShedLock 7.9 (`SqlStatementsSource`):
-//!
-//! - A client takes the row if `lock_until` has passed, and sets it to now plus `lockAtMostFor`
-//!   (`lease`). Both go by the client's wall clock, or with `usingDbTime()` by the database's.
-//!   Nothing deletes the row. Here the lock counts as ended once every client would find it free.
-//! - A released row is free at once, unless `lockAtLeastFor` (`hold`) is still running. The release
-//!   is tried once, and checks only `locked_by`. By default that is the host name, which does not
-//!   tell processes on the same machine apart (ShedLock#317; here `release=naive`).
-//! - Nothing renews the lock, except `KeepAliveLockProvider` after half the time (`renew=on`).
-//! - ShedLock tries once and never waits. In other workloads, the program calls it in a loop.
-//! - An asynchronous replica can lack the last change of the row.
-//!
-//! `storage=transaction` is the program's own work: it locks the row `FOR SHARE`, checks owner and
-//! time, and writes. It assumes a synchronous replica, since any other can lose commits too.
-//!
-//! Left out: the time between reading the clock and the update (ShedLock#132). A clock that is set
-//! does not move the timer of a job: `starts` does that.
+//! The options and the rules of ShedLock.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// The options of ShedLock.
+/// ShedLock: a row with an expiry in an SQL database.
+///
+/// What the model follows, by the sources of ShedLock 7.9 (`SqlStatementsSource`):
+///
+/// - A client takes the row if `lock_until` has passed, and sets it to now plus `lockAtMostFor`
+///   (`lease`). Both go by the client's wall clock, or with `usingDbTime()` by the database's.
+///   Nothing deletes the row. Here the lock counts as ended once every client would find it free.
+/// - A released row is free at once, unless `lockAtLeastFor` (`hold`) is still running. The release
+///   is tried once, and checks only `locked_by`. By default that is the host name, which does not
+///   tell processes on the same machine apart (ShedLock#317; here `release=naive`).
+/// - Nothing renews the lock, except `KeepAliveLockProvider` after half the time (`renew=on`).
+/// - ShedLock tries once and never waits. In other workloads, the program calls it in a loop.
+/// - An asynchronous replica can lack the last change of the row.
+///
+/// `storage=transaction` is the program's own work: it locks the row `FOR SHARE`, checks owner and
+/// time, and writes. It assumes a synchronous replica, since any other can lose commits too.
+///
+/// Left out: the time between reading the clock and the update (ShedLock#132). A clock that is set
+/// does not move the timer of a job: `starts` does that.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ShedLock {
     /// The setting `lockAtMostFor`.

@@ -1,31 +1,4 @@
-//! ZooKeeper: an ephemeral sequential znode, as its lock recipe makes it.
-//!
-//! What the model follows, by the sources of ZooKeeper 3.9:
-//!
-//! - A session's timeout is 2 to 20 ticks long (`ZooKeeperServer.getMinSessionTimeout` and
-//!   `getMaxSessionTimeout`). `maxSessionTimeout` sets another upper limit.
-//! - The leader sorts sessions into buckets of one tick and lets a whole bucket expire at once.
-//!   A session that is heard of goes to the bucket after the one in which its timeout falls
-//!   (`ExpiryQueue.update`, `roundToNextInterval`), so it lives up to a tick longer than its
-//!   timeout, and never shorter. Time is monotonic (`Time.currentElapsedTime`).
-//! - Everything that a client sends counts as a sign of life (`ZooKeeperServer.touch`). Its library
-//!   sends pings from a thread of its own (`ClientCnxn.SendThread`).
-//! - A waiter watches the znode right before its own, and lists the children again when that is
-//!   gone (the lock recipe of the documentation).
-//! - A client that has heard nothing for two thirds of its timeout is told that it is
-//!   disconnected, and one that has heard nothing for four thirds treats its session as expired
-//!   (`ClientCnxn`; the latter since ZOOKEEPER-4508).
-//! - A server that has lost its leader closes the connections of its clients (`QuorumPeer`,
-//!   `Follower.shutdown`). A client that connects again first sleeps for up to a second
-//!   (`ClientCnxn.SendThread.startConnect`).
-//! - A new leader gives every session its full timeout again (`SessionTrackerImpl`).
-//! - The token is the zxid that created the client's znode. It is fixed when the client joins
-//!   the queue.
-//!
-//! Left out: that a leader which has lost the others goes on answering pings until it notices, for
-//! up to `syncLimit` ticks; the first connection, the separate listing of children after an
-//! uncontended create, the time that a quorum takes to commit, and other traffic, so tokens are
-//! consecutive.
+//! The options and the rules of ZooKeeper.
 
 use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
 use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
@@ -33,7 +6,34 @@ use crate::time::Duration;
 
 const RECONNECT: Duration = Duration::from_secs(1);
 
-/// The options of ZooKeeper.
+/// ZooKeeper: an ephemeral sequential znode, as its lock recipe makes it.
+///
+/// What the model follows, by the sources of ZooKeeper 3.9:
+///
+/// - A session's timeout is 2 to 20 ticks long (`ZooKeeperServer.getMinSessionTimeout` and
+///   `getMaxSessionTimeout`). `maxSessionTimeout` sets another upper limit.
+/// - The leader sorts sessions into buckets of one tick and lets a whole bucket expire at once.
+///   A session that is heard of goes to the bucket after the one in which its timeout falls
+///   (`ExpiryQueue.update`, `roundToNextInterval`), so it lives up to a tick longer than its
+///   timeout, and never shorter. Time is monotonic (`Time.currentElapsedTime`).
+/// - Everything that a client sends counts as a sign of life (`ZooKeeperServer.touch`). Its library
+///   sends pings from a thread of its own (`ClientCnxn.SendThread`).
+/// - A waiter watches the znode right before its own, and lists the children again when that is
+///   gone (the lock recipe of the documentation).
+/// - A client that has heard nothing for two thirds of its timeout is told that it is
+///   disconnected, and one that has heard nothing for four thirds treats its session as expired
+///   (`ClientCnxn`; the latter since ZOOKEEPER-4508).
+/// - A server that has lost its leader closes the connections of its clients (`QuorumPeer`,
+///   `Follower.shutdown`). A client that connects again first sleeps for up to a second
+///   (`ClientCnxn.SendThread.startConnect`).
+/// - A new leader gives every session its full timeout again (`SessionTrackerImpl`).
+/// - The token is the zxid that created the client's znode. It is fixed when the client joins
+///   the queue.
+///
+/// Left out: that a leader which has lost the others goes on answering pings until it notices, for
+/// up to `syncLimit` ticks; the first connection, the separate listing of children after an
+/// uncontended create, the time that a quorum takes to commit, and other traffic, so tokens are
+/// consecutive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ZooKeeper {
     /// The lease that clients ask for.

@@ -23,7 +23,8 @@ impl Setup {
     /// Returns a setup without faults in which two clients each make one update under `service`.
     ///
     /// The work takes 0.5 s, a message takes 20 ms, and the storage checks nothing. Clients renew
-    /// their lease if the service's usual client library does. Change the rest with the `with_`
+    /// their lease if the service's usual client library does, which is so for etcd, ZooKeeper,
+    /// Chubby, Consul and Kubernetes. Change the rest with the `with_`
     /// methods or with struct update syntax.
     pub fn new(service: Service) -> Setup {
         let profile = service.profile();

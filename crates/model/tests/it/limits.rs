@@ -1,11 +1,13 @@
 //! The limits hold at every moment, and agree with each other and with the search.
 
-use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit, pause_tolerance};
+use locksim_model::limits::{
+    DataLoss, Limit, Limits, NoLimit, OutageLimit, failover_time, max_work, pause_tolerance,
+};
 use locksim_model::search::Bounds;
 use locksim_model::{
-    Attempt, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm, Outcome,
-    OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, Skip, Start, Time, Trace,
-    WorkloadKind, World,
+    Attempt, Clients, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm,
+    Outcome, OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, Skip, Start, Time,
+    Trace, WorkloadKind, World,
 };
 use locksim_params::{Details, Keyword, Params, Query, Resolved, Starts};
 use locksim_test_support::{
@@ -301,4 +303,18 @@ fn a_lease_longer_than_a_url_allows_tolerates_a_pause_of_two_thirds_of_it() {
         (expected.saturating_sub(seconds(1))..=expected + seconds(1)).contains(&tolerance),
         "{tolerance}"
     );
+}
+
+#[test]
+fn a_limit_ignores_the_faults_the_starts_and_a_missing_second_client() {
+    for &kind in ServiceKind::ALL {
+        let lock = Setup::new(Service::new(kind, seconds(10)));
+        let alone = Setup { clients: Clients::new(1, |id| lock.clients[id]), ..lock };
+        let late = lock.with_start(A, Time::ZERO + seconds(1));
+        for other in [alone, late, lock.with_faults([Fault::crash(A)])] {
+            for limit in [failover_time, max_work, pause_tolerance] {
+                assert_eq!(limit(&other), limit(&lock), "{kind:?}");
+            }
+        }
+    }
 }

@@ -60,7 +60,7 @@ pub fn rules(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
                 seconds(setup.profile().lock_delay())
             )
         }
-        Holdup::Polling => polling(&setup),
+        Holdup::Polling => polling(setup),
     };
     let names_lease = holdups.iter().any(|it| matches!(it, Holdup::NoRelease | Holdup::Grace));
     let expiry = match awaited {
