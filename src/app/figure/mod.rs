@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use locksim_analysis::quiz::Puzzle;
-use locksim_params::{Keyword, Query, ResolvedQuery};
+use locksim_params::{Keyword, Query};
 use locksim_view::diagram::Place;
 use serde_json::json;
 
@@ -25,7 +25,7 @@ pub struct Prepared(Arc<Response<FollowUpRequest>>);
 impl Prepared {
     /// Works it out.
     #[cfg(feature = "ssr")]
-    pub fn of(query: &ResolvedQuery) -> Prepared {
+    pub fn of(query: &locksim_params::ResolvedQuery) -> Prepared {
         use crate::app::tasks::worker::Request as _;
 
         let request = FollowUpRequest(*query.run());

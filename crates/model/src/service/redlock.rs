@@ -9,7 +9,7 @@ use crate::time::Duration;
 ///
 /// What the model follows, by the description in the documentation of Redis:
 ///
-/// - Each server holds a key, as a single [Redis](super::redis) does. A client holds the lock while
+/// - Each server holds a key, as a single [Redis](super::Redis) does. A client holds the lock while
 ///   a majority of them store its value.
 /// - It asks all servers at once. It waits 50 ms for an answer, or 2.5 times the one-way latency if
 ///   that is longer.
