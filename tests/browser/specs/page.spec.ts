@@ -467,7 +467,7 @@ test("the run can be put into another page, and looks there as in the preview", 
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
 });
 
-const VERSIONS = await readFile(new URL("../../it/link/versions.rs", import.meta.url), "utf8");
+const VERSIONS = await readFile(new URL("../../../crates/params/tests/it/versions.rs", import.meta.url), "utf8");
 const PUBLISHED = [...VERSIONS.slice(0, VERSIONS.indexOf("];")).matchAll(/^ {4}"(.*)",$/gm)].map(([, link]) => link);
 
 // In parts, so that none comes near its time limit on a busy machine.
