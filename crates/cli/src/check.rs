@@ -85,7 +85,7 @@ fn of_step(number: u32, step: &Step) -> String {
 fn as_json(advice: &Advice, answer: Answer) -> Value {
     let finding = |finding: Finding| {
         let Finding { is_met, limit, .. } = finding;
-        let mut json = json!({ "met": is_met, "us": limit.duration.ok(), "witness": finding.witness().as_ref().map(Resolved::print) });
+        let mut json = json!({ "met": is_met, "us": limit.duration.ok(), "witness": finding.witness().as_ref().map(Resolved::print_minimal) });
         if let Err(why) = limit.duration {
             json["why"] = json!(why);
         }

@@ -221,7 +221,8 @@ impl Setup {
     /// Returns `fault`, extended to the [`Setup::restart_delay`] if it makes a server forget its keys.
     #[must_use]
     pub fn with_restart_delay(&self, fault: Fault) -> Fault {
-        match matches!(fault.kind, FaultKind::Restart | FaultKind::Forget) {
+        let restarts = matches!(fault.kind, FaultKind::Restart | FaultKind::Forget);
+        match restarts && !self.restart_delay.is_zero() && self.profile().forgets {
             true => fault.with_amount(fault.length().max(self.restart_delay)),
             false => fault,
         }

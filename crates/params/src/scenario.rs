@@ -65,10 +65,10 @@ impl Params {
     /// enough for all of them to expire.
     fn restart_delay(&self, setup: &Setup) -> Duration {
         match self.restart {
-            Restart::Delayed if self.has_option(ServiceOption::Restart) => {
+            Restart::Delayed => {
                 (setup.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
             }
-            Restart::Delayed | Restart::Prompt => Duration::ZERO,
+            Restart::Prompt => Duration::ZERO,
         }
     }
 

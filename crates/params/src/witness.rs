@@ -30,10 +30,24 @@ impl Resolved {
 
     /// Returns the query string that [reproduces](Self::reproduce) `witness`, if there is one.
     pub fn query_for(&self, witness: &Setup) -> Option<String> {
-        self.reproduce(witness).as_ref().map(Resolved::print)
+        self.reproduce(witness).as_ref().map(Resolved::print_minimal)
     }
 
-    /// Returns the shortest query string for this run, without a question mark.
+    /// Returns the query string of [`print`](Self::print) without the keys that validation would restore,
+    /// such as the period of a library that is usually a scheduled job, in a run that is not one.
+    pub fn print_minimal(&self) -> String {
+        let printed = self.print();
+        let mut pairs: Vec<&str> = printed.split('&').collect();
+        for index in (0..pairs.len()).rev() {
+            let shorter = [&pairs[..index], &pairs[index + 1..]].concat();
+            if Query::parse(&shorter.join("&")).0.run() == self {
+                pairs = shorter;
+            }
+        }
+        pairs.join("&")
+    }
+
+    /// Returns the query string with every key that differs from its default, without a question mark.
     pub fn print(&self) -> String {
         Query::from(*self.params()).print()
     }

@@ -89,7 +89,7 @@ impl Answer {
             figures: figures
                 .into_iter()
                 .filter_map(|(title, run)| {
-                    Some(Remark { text: title.into(), query: Some(run?.print()) })
+                    Some(Remark { text: title.into(), query: Some(run?.print_minimal()) })
                 })
                 .collect(),
             ways_out: outlook::ways_out(advice),

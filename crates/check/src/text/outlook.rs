@@ -82,7 +82,7 @@ pub fn risks(advice: &Advice) -> Vec<Remark> {
     let Some(lock) = advice.proposed.map(|it| it.lock) else { return Vec::new() };
     let shown = advice.risks.iter().map(|(risk, run)| Remark {
         text: risk_words(*risk, run.setup()),
-        query: run.linked().map(Resolved::print),
+        query: run.linked().map(Resolved::print_minimal),
     });
     let notes = lock.notes_on(Topic::Risk).map(String::from);
     let (safest, settings) = advice.free_remedies();

@@ -36,7 +36,11 @@ pub struct Cell {
 
 impl Cell {
     fn new(finding: Finding, text: String) -> Cell {
-        Cell { text, is_met: finding.is_met, run: finding.witness().as_ref().map(Resolved::print) }
+        Cell {
+            text,
+            is_met: finding.is_met,
+            run: finding.witness().as_ref().map(Resolved::print_minimal),
+        }
     }
 }
 

@@ -249,7 +249,7 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
             advice.needs.iter().filter(|it| it.need != Need::Outage || it.now.demanded.is_some());
         let is_in_table =
             listed.filter_map(|row| Some((row, row.proposed?))).all(|(row, finding)| {
-                let (limit, link) = (finding.limit, finding.witness().map(|it| it.print()));
+                let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
                 let Some(exact) = limit.duration.ok().filter(|it| !it.is_zero()) else {
                     return true;
                 };
@@ -279,7 +279,7 @@ fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
         }),
         |advice, need| {
             let (answer, finding) = (Answer::of(advice), advice.row(need).expect("it fails").now);
-            let (limit, link) = (finding.limit, finding.witness().map(|it| it.print()));
+            let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
             let mut cells = answer
                 .rows
                 .iter()

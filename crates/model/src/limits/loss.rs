@@ -15,7 +15,8 @@ use crate::workload::{Release, Unlock, Workload};
 
 /// Whether one fault can lose an update, or make a scheduled job run twice.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "there is only one for each lock")]
+// There is only one for each lock.
+#[expect(clippy::large_enum_variant)]
 pub enum DataLoss {
     /// This run loses data, with one fault at most.
     Found(Setup),

@@ -165,7 +165,7 @@ fn of_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
         let reason = format!("The search tried {tried}. It found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
-    match summary.counterexample.map(|it| it.run) {
+    match summary.counterexample {
         // The run would give the solution away.
         Some(_) if is_claim => {
             Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())

@@ -4,8 +4,7 @@ use locksim_model::search::{
     Bounds, FaultKinds, Obstacle, SearchAnswer, SearchResult, SearchSpace,
 };
 use locksim_model::{
-    Anchor, Duration, Extent, Fault, FaultKind, Outcome, OutcomeClass, Setup, Start, TargetKind,
-    Time, Trial,
+    Anchor, Duration, Extent, Fault, FaultKind, Setup, Start, TargetKind, Time, Trial,
 };
 use locksim_params::Resolved;
 
@@ -28,16 +27,7 @@ pub struct SearchSummary {
     /// The bounds of the search, if no run goes wrong; empty with any other answer.
     pub bounds: String,
     /// The run that violates the property, if one was found and a URL can express it.
-    pub counterexample: Option<Counterexample>,
-}
-
-/// A run that a search has found.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Counterexample {
-    /// Its minimal URL parameters.
-    pub run: Resolved,
-    /// How it ends. Not every property that a search can look for loses data.
-    pub class: OutcomeClass,
+    pub counterexample: Option<Resolved>,
 }
 
 impl SearchSummary {
@@ -83,12 +73,7 @@ impl SearchSummary {
                 SearchAnswer::No | SearchAnswer::Incomplete => bounds_in_words(run, bounds),
                 SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
-            counterexample: result.counterexample.and_then(|setup| {
-                Some(Counterexample {
-                    run: run.reproduce(&setup)?,
-                    class: Outcome::of(setup).class(),
-                })
-            }),
+            counterexample: result.counterexample.and_then(|setup| run.reproduce(&setup)),
         }
     }
 }
@@ -295,17 +280,17 @@ mod tests {
         assert!(told.words.starts_with("A’s write is 5"), "{}", told.words);
         assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
         let bad = told.counterexample.expect("it goes wrong");
-        assert!(bad.run.print().contains("faults=delay:A-storage:write:"), "{}", bad.run.print());
-        assert_eq!(bad.class, OutcomeClass::Corrupted);
+        assert!(bad.print().contains("faults=delay:A-storage:write:"), "{}", bad.print());
+        assert_eq!(Outcome::of(*bad.setup()).class(), OutcomeClass::Corrupted);
     }
 
     #[test]
     fn what_was_looked_for_may_be_no_worse_than_a_risk() {
         let link = "scenario=normal&storage=fencing";
         let bad = told(link, "overlap:1").counterexample.expect("a pause is longer than a lease");
-        let query = Query::parse(&bad.run.print()).0;
-        assert_eq!(Outcome::of(*query.run().setup()).class(), bad.class);
-        assert_eq!(bad.class, OutcomeClass::AtRisk);
+        let query = Query::parse(&bad.print()).0;
+        assert_eq!(query.run().setup(), bad.setup());
+        assert_eq!(Outcome::of(*bad.setup()).class(), OutcomeClass::AtRisk);
     }
 
     #[test]

@@ -188,7 +188,7 @@ fn result(
         }
     }?;
     let summary = SearchSummary::new(&run, bounds, &result);
-    let (shown, found) = (url.run(), summary.counterexample.map(|it| it.run));
+    let (shown, found) = (url.run(), summary.counterexample);
     if shown != run && Some(shown) != found {
         return None;
     }
