@@ -205,8 +205,8 @@ fn StartInput(editor: Editor, index: usize, fault: Memo<Option<Sentence>>) -> im
         all().iter().position(|it| it.map(|(_, other)| other) == anchor).unwrap_or_default()
     });
     let words = Signal::derive(move || all().into_iter().map(beginning_name).collect());
-    let choose = move |index: usize| {
-        if let Some(beginning) = all().get(index) {
+    let choose = move |option: usize| {
+        if let Some(beginning) = all().get(option) {
             editor.edit(Change::Step, index, Word::Anchor(beginning.map(|(_, anchor)| anchor)));
         }
     };
