@@ -36,6 +36,9 @@ pub struct Setup {
     /// How long a holder tries to renew before it gives up, from the start of the first renewal
     /// that fails. `None`: as the usual library of the service does.
     pub deadline: Option<Duration>,
+    /// When the renewal loop aborts the work. It applies to every client whose own
+    /// [`abort`](ClientSetup::abort) policy is weaker, and is `Never` in a run without renewals.
+    pub renewal_abort: AbortPolicy,
     /// Whether a client that is shut down releases its lock.
     pub releases_at_shutdown: bool,
     /// The minimum one-way delay of a message.
@@ -64,15 +67,8 @@ pub struct ClientSetup {
     pub renewal: RenewalPolicy,
     /// Whether it checks its lease right before it writes.
     pub checks_lease: bool,
-    /// When it aborts its work.
+    /// When its own code aborts the work. [`Setup::abort_policy`] adds what its library does.
     pub abort: AbortPolicy,
-}
-
-impl ClientSetup {
-    /// Returns whether the client judges its lease by its own clock.
-    fn reads_clock(&self) -> bool {
-        self.checks_lease || self.abort == AbortPolicy::OnLocalExpiry
-    }
 }
 
 /// Whether a holder renews its lease.
@@ -194,6 +190,16 @@ impl Setup {
         self.clients.iter().any(|client| client.renewal != RenewalPolicy::Never)
     }
 
+    /// Returns when `client` aborts its work, by its own code or through the renewal loop.
+    pub fn abort_policy(&self, client: ClientId) -> AbortPolicy {
+        self.clients[client].abort.max(self.renewal_abort)
+    }
+
+    /// Returns whether `client` judges its lease by its own clock.
+    fn reads_clock(&self, client: ClientId) -> bool {
+        self.clients[client].checks_lease || self.abort_policy(client) == AbortPolicy::OnLocalExpiry
+    }
+
     /// Returns whether `fault` can happen to this service, and its target takes part in the run.
     pub fn can_have(&self, fault: &Fault) -> bool {
         fault.is_possible(&self.profile(), self.clients.count)
@@ -214,7 +220,7 @@ impl Setup {
             profile: self.profile(),
             clients: self.clients.count,
             slews_clocks: self.slew.is_some(),
-            clients_read_clock: self.clients.iter().any(ClientSetup::reads_clock),
+            clients_read_clock: self.client_ids().any(|id| self.reads_clock(id)),
         }
     }
 
@@ -264,14 +270,15 @@ impl Setup {
     pub(super) fn can_lapse(&self) -> bool {
         let (profile, round_trip) = (self.profile(), self.latency * 2);
         let renewal = Setup { jitter: Duration::ZERO, ..*self }.longest_renewal();
-        let can_lapse = |client: &ClientSetup| {
+        let can_lapse = |id: ClientId| {
+            let client = self.clients[id];
             let turn = client.work + self.workload.hold() + round_trip * 3;
             let silence = match client.renewal {
                 RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
                 RenewalPolicy::Always => renewal.min(turn),
                 RenewalPolicy::UntilWrite | RenewalPolicy::Never => turn,
             };
-            let looks = client.reads_clock();
+            let looks = self.reads_clock(id);
             match profile.protocol {
                 // Only the server's count matters, and it does not wait for its answer to arrive.
                 Protocol::Sessions(rules) if !looks => {
@@ -283,7 +290,7 @@ impl Setup {
                 Protocol::Connection(_) => false,
             }
         };
-        self.clients.iter().any(can_lapse)
+        self.client_ids().any(can_lapse)
     }
 
     /// Whether the seed makes a difference.

@@ -47,6 +47,7 @@ impl WhatIf {
             WhatIf::HoldOn => {
                 let abort = AbortPolicy::OnLockLost;
                 setup = setup.map_clients(|_, it| ClientSetup { checks_lease: false, abort, ..it });
+                setup.renewal_abort = setup.renewal_abort.min(abort);
             }
             WhatIf::NoGrace | WhatIf::NoLockDelay | WhatIf::NoKeepalive | WhatIf::EagerWaiters => {}
         }

@@ -112,6 +112,7 @@ impl Params {
             client_rules: ClientRules::Standard,
             interval,
             deadline,
+            renewal_abort: deadline.map_or(AbortPolicy::Never, |_| AbortPolicy::OnLockLost),
             releases_at_shutdown: self.releases_at_shutdown(),
             latency,
             jitter,
@@ -161,7 +162,7 @@ impl Params {
             checks_lease: self.check || job == JobOfA::Checks,
             abort: if self.abort_on_lease_loss {
                 AbortPolicy::OnLocalExpiry
-            } else if leads || self.deadline.is_some() {
+            } else if leads {
                 AbortPolicy::OnLockLost
             } else {
                 AbortPolicy::Never

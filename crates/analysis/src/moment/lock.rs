@@ -124,7 +124,7 @@ impl LockMoment {
             }
             EventKind::PromiseOver => {
                 let known = history.known(me);
-                LockMoment::LeaseOver(match setup.clients[me].abort {
+                LockMoment::LeaseOver(match setup.abort_policy(me) {
                     _ if known.dead || known.in_doubt => Awareness::NoSurprise,
                     _ if known.paused => Awareness::Frozen,
                     AbortPolicy::OnLocalExpiry => Awareness::NoSurprise,

@@ -186,7 +186,7 @@ impl Stage {
                 work: real(job.work),
                 renew: job.renewal == locksim_model::RenewalPolicy::Always,
                 check: job.checks_lease,
-                obey: job.abort == AbortPolicy::OnLocalExpiry,
+                obey: resolved.setup().abort_policy(client) == AbortPolicy::OnLocalExpiry,
                 mark: matches!(resolved.setup().check, Check::Fencing { on_reads: true, .. }),
                 patience: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),

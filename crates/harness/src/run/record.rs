@@ -77,7 +77,7 @@ impl Record {
                     EventKind::Extended { until: until.in_run(self.start) }
                 }
                 ClientEventKind::LearnedLoss => EventKind::LearnedLoss {
-                    heeded: resolved.setup().clients[client].abort == AbortPolicy::OnLocalExpiry,
+                    heeded: resolved.setup().abort_policy(client) == AbortPolicy::OnLocalExpiry,
                     assumed: false,
                 },
                 ClientEventKind::InDoubt => EventKind::InDoubt,

@@ -108,7 +108,7 @@ impl Client {
         }
         Client {
             id,
-            setup: setup.clients[id],
+            setup: ClientSetup { abort: setup.abort_policy(id), ..setup.clients[id] },
             workload: setup.workload,
             task: Task::new(setup.workload),
             protocol,

@@ -44,6 +44,7 @@ impl Setup {
             client_rules: ClientRules::Standard,
             interval: None,
             deadline: None,
+            renewal_abort: AbortPolicy::Never,
             releases_at_shutdown: profile.library_releases,
             latency: Duration::from_millis(20),
             jitter: Duration::ZERO,

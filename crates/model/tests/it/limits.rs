@@ -318,3 +318,11 @@ fn a_limit_ignores_the_faults_the_starts_and_a_missing_second_client() {
         }
     }
 }
+
+#[test]
+fn a_client_that_does_not_renew_is_not_aborted_by_the_renewal_loop_of_another() {
+    // In this scenario only A renews, so the limit is that of the other clients.
+    let a_renews = resolved("library=redsync&scenario=partition&lease=5&work=3");
+    let nobody_renews = resolved("library=redsync&scenario=normal&lease=5&work=3");
+    assert_eq!(pause_tolerance(a_renews.setup()), pause_tolerance(nobody_renews.setup()));
+}

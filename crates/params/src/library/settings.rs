@@ -1,6 +1,6 @@
 //! What the libraries' `Settings` types share: validation rules and the abort behavior.
 
-use locksim_model::{AbortPolicy, ClientSetup, Duration, Setup};
+use locksim_model::{AbortPolicy, Duration, Setup};
 
 use crate::schema::Key;
 
@@ -8,7 +8,7 @@ use crate::schema::Key;
 /// without renewals, because only a renewal can reveal that the lock is lost.
 pub(super) fn abort_on(setup: &mut Setup, level: AbortPolicy) {
     if setup.has_renewals() {
-        *setup = setup.map_clients(|_, it| ClientSetup { abort: it.abort.max(level), ..it });
+        setup.renewal_abort = setup.renewal_abort.max(level);
     }
 }
 

@@ -46,7 +46,9 @@ fn with_a_like_b(run: &Setup) -> Option<Setup> {
     });
     (like_b != *run).then(|| match like_b.has_renewals() {
         true => like_b,
-        false => Setup { interval: None, deadline: None, ..like_b },
+        false => {
+            Setup { interval: None, deadline: None, renewal_abort: AbortPolicy::Never, ..like_b }
+        }
     })
 }
 
