@@ -143,7 +143,9 @@ impl Setup {
         self.profile().servers
     }
 
-    /// The lease that the service really grants, which may be longer or shorter than asked.
+    /// Returns the lease that the service grants, which may be longer or shorter than requested, or
+    /// [`Duration::FOREVER`] if the lock never expires. The lock can outlive its lease: Consul, for
+    /// example, waits up to twice the TTL before it invalidates a session.
     pub fn granted_lease(&self) -> Duration {
         self.profile().granted_lease
     }

@@ -25,6 +25,10 @@ const MAX_INJECTION_POINTS: u64 = 400;
 
 /// Returns the longest process pause during which a holder always keeps the lock, in whole
 /// milliseconds.
+///
+/// The result depends on the duration of the work, so set that first with [`Setup::with_work`]. Work
+/// that ends before the first renewal tolerates almost the whole lease, while longer work tolerates
+/// only what is left of the lease just before a renewal.
 pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
