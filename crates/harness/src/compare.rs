@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use locksim_conformance::{Difference, RunResult};
-use locksim_model::{ClientId, Ended, EventKind, Outcome, Period, RunEnd, Trace};
-use locksim_params::{Keyword, Resolved};
+use locksim_model::{ClientId, Ended, EventKind, Outcome, Trace};
+use locksim_params::Keyword;
 use locksim_view::text::{actor_name, stored_name};
 
 use crate::lengths::{Length, lengths};

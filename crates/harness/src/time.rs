@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use locksim_model;
 use rustix::time::{ClockId, clock_gettime};
 use serde::{Deserialize, Serialize};
 

@@ -258,7 +258,8 @@ impl Stage {
             let asks = self.resolved.setup().clients[participant.client].start.since(Time::ZERO);
             self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
         }
-        for fault in self.resolved.setup().faults.to_vec() {
+        let faults = self.resolved.setup().faults;
+        for &fault in faults.iter() {
             match fault.start {
                 // A fault from the beginning has to be there before the first client asks.
                 Start::At(at) if at.as_micros() == 0 => self.begin(fault).await?,
