@@ -5,7 +5,7 @@ import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
 import { allSteps, holdBack, picture, says } from "../simulator";
 
-// In kB after gzip. The last two have a tenth of room above docs/benchmarks.md.
+// In kB after gzip. docs/benchmarks.md has the measured sizes.
 const FIRST_PICTURE = 30;
 const LINK = 329;
 const CONTROLS = 604;
