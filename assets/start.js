@@ -13,7 +13,7 @@ if (["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${loc
 async function load() {
   const [program, code] = await Promise.all([import(at(script)), fetch(at(wasm))]);
   await program.default({ module_or_path: code });
-  const components = program.components();
+  const components = program.load_components();
   // The request for them leaves in a microtask, and is under way while the run is drawn.
   await null;
   showPreview(program.preview);

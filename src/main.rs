@@ -11,8 +11,8 @@ use web_sys::js_sys::Function;
 ///
 /// If their code cannot be loaded.
 #[wasm_bindgen]
-pub async fn components() -> Result<Components, JsError> {
-    app::components().await.map(Components).map_err(|error| JsError::new(&error.to_string()))
+pub async fn load_components() -> Result<Components, JsError> {
+    app::load_components().await.map(Components).map_err(|error| JsError::new(&error.to_string()))
 }
 
 /// Shows the run of the address meanwhile. Returns whether it did.
@@ -39,8 +39,8 @@ impl Components {
 ///
 /// If the code for that cannot be loaded.
 #[wasm_bindgen]
-pub async fn work(message: String) -> Result<String, JsError> {
-    app::work(&message).await.map_err(|error| JsError::new(&error.to_string()))
+pub async fn handle_message(message: String) -> Result<String, JsError> {
+    app::handle_message(&message).await.map_err(|error| JsError::new(&error.to_string()))
 }
 
 fn main() {}

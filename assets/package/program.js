@@ -1,5 +1,5 @@
 // Loads the program of a packed page.
-import init, { components, work } from "../lock-simulator.js";
+import init, { handle_message, load_components } from "../lock-simulator.js";
 
 /** A worker that gets its files from the packs. Where a page's policy forbids workers, it works in that page. */
 class PackedWorker extends EventTarget {
@@ -17,7 +17,7 @@ class PackedWorker extends EventTarget {
 
   async postMessage(message) {
     if (await this.#hasStarted) this.#worker.postMessage(message);
-    else work(message).then(this.#reply, this.#fail);
+    else handle_message(message).then(this.#reply, this.#fail);
   }
 
   terminate() {
@@ -35,7 +35,7 @@ async function sendFile(address, port) {
 
 /** Resolves to the function that mounts the components. */
 export async function load() {
-  const [loaded, worker] = await Promise.all([init().then(components), fetch("worker.js").then((it) => it.text())]);
+  const [loaded, worker] = await Promise.all([init().then(load_components), fetch("worker.js").then((it) => it.text())]);
   const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
   return () => loaded.mount(() => new PackedWorker(script));
 }

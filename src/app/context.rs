@@ -4,7 +4,7 @@
 //! handler or a timer, because those have no reactive owner to search.
 
 use leptos::prelude::*;
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 
 use super::controllers::navigator::Navigator;
 use super::controllers::next_step::NextStep;
@@ -22,7 +22,7 @@ use super::state::url::UrlState;
 
 /// Creates the state for a query string, and provides it to the current reactive owner. An inline
 /// figure calls this too, and so shadows the state of the page around it.
-pub fn provide(query_string: &str, place: Place) {
+pub fn provide(query_string: &str, place: Placement) {
     let bridge = ContextBridge(StoredValue::default());
     bridge.add(bridge);
     let url = bridge.add(UrlState::new(query_string, place));

@@ -48,7 +48,7 @@ fn replace_content<V: IntoView + 'static>(
     let pressed = container.query_selector("[data-id][aria-busy]").ok().flatten();
     container.replace_children_with_node_1(&holder);
     if let Some(button) =
-        pressed.and_then(|it| browser::control(&container, &it.get_attribute("data-id")?))
+        pressed.and_then(|it| browser::find_control(&container, &it.get_attribute("data-id")?))
     {
         button.click();
     }

@@ -18,8 +18,8 @@ mod state;
 mod tasks;
 
 #[cfg(feature = "ssr")]
-pub(crate) use figure::{Figure, Prepared};
-pub use lazy::entry::{Mount, components, work};
+pub(crate) use figure::{Figure, PrecomputedFollowUp};
+pub use lazy::entry::{Mount, handle_message, load_components};
 #[cfg(feature = "ssr")]
 use leptos::prelude::*;
 pub use preview::preview;
@@ -28,14 +28,14 @@ use web_sys::js_sys::Function;
 
 /// Prerenders the simulator with the default run.
 #[cfg(feature = "ssr")]
-pub(crate) fn first_screen() -> String {
+pub(crate) fn prerender_simulator() -> String {
     view! { <simulator::Simulator query=String::new() /> }.to_html()
 }
 
 /// Prerenders the table of services.
 #[cfg(feature = "ssr")]
-pub(crate) fn table() -> String {
-    context::provide("", locksim_view::diagram::Place::Page);
+pub(crate) fn prerender_service_table() -> String {
+    context::provide("", locksim_view::diagram::Placement::Page);
     view! { <simulator::service_table::ServiceTable /> }.to_html()
 }
 

@@ -1,9 +1,9 @@
 //! Puts the run of a link into the static HTML, while the components are still on their way.
 
 use locksim_params::{Query, ResolvedQuery};
-use locksim_view::course::Position;
-use locksim_view::diagram::{Place, Runs, Scene, Shown, Theme};
-use locksim_view::text::{premise, sentence};
+use locksim_view::course::LessonPosition;
+use locksim_view::diagram::{Placement, Scene, SceneOptions, SceneSpec, Theme};
+use locksim_view::text::{premise, run_summary};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser::canvas::paint;
@@ -14,18 +14,21 @@ use crate::app::browser::{self, find};
 pub fn preview() -> bool {
     let query = Query::parse(&browser::query_string()).0;
     let view = query.view;
-    let is_at_rest = view.quiz.is_none() && view.t.is_zero() && !view.present && view.exercise == 0;
-    is_at_rest && show(&query).is_some()
+    let is_at_rest =
+        view.quiz.is_none() && view.time.is_zero() && !view.present && view.exercise == 0;
+    is_at_rest && render_preview(&query).is_some()
 }
 
-fn show(query: &ResolvedQuery) -> Option<()> {
+fn render_preview(query: &ResolvedQuery) -> Option<()> {
     let stage = find("#simulator .stage")?;
     let width = f64::from(stage.client_width());
-    let scene = Scene::quick(Runs::of(query), Place::Page).filter(|_| width > 0.0)?;
-    let peers =
-        Position::of(query).filter(|_| !scene.run.is_veiled).map(|stop| stop.chapter().runs());
-    let axis = scene.axis_with(&peers.unwrap_or_default(), width);
-    let picture = scene.picture(Shown { has_handles: true, ..Shown::at_rest(width, &axis) });
+    let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
+    let peers = LessonPosition::of(query)
+        .filter(|_| !scene.run.is_client_view)
+        .map(|stop| stop.chapter().runs());
+    let axis = scene.shared_axis(&peers.unwrap_or_default(), width);
+    let picture =
+        scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
 
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
     canvas.set_attribute("role", "img").ok()?;
@@ -36,10 +39,10 @@ fn show(query: &ResolvedQuery) -> Option<()> {
     stage.replace_children_with_node_1(&canvas);
 
     find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
-    find("#simulator .tale")?.set_text_content(Some(&sentence(&scene.run)));
+    find("#simulator .tale")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
     find("#simulator .why")?.set_text_content(Some(&scene.verdict.reason));
-    find("#simulator .strip")?.set_class_name(if scene.verdict.is_bad {
+    find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
         "strip bad"
     } else {
         "strip"

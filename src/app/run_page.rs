@@ -2,10 +2,10 @@
 
 use leptos::prelude::*;
 use locksim_params::Query;
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 use web_sys::HtmlElement;
 
-use super::figure::{Figure, Prepared, commands};
+use super::figure::{Figure, PrecomputedFollowUp, commands};
 use super::simulator::Simulator;
 use crate::app::browser;
 use crate::app::components::run_view::{Notices, init_page};
@@ -15,12 +15,13 @@ use crate::app::lazy::views::{Chunk, Lazy};
 pub fn mount_run(root: HtmlElement) {
     let query = root.get_attribute("data-figure").unwrap_or_else(browser::query_string);
     let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
-    let place = if browser::find(".embed").is_some() { Place::Embedded } else { Place::Page };
-    let prepared = Prepared::of_page();
+    let place =
+        if browser::find(".embed").is_some() { Placement::Embedded } else { Placement::Page };
+    let prepared = PrecomputedFollowUp::from_page();
     root.set_text_content(None);
     if is_course {
         mount_to(root, move || view! { <Exercises query place /> }).forget();
-    } else if place == Place::Embedded {
+    } else if place == Placement::Embedded {
         mount_to(root, move || view! { <Figure query prepared /> }).forget();
     } else {
         mount_to(root, move || view! { <Simulator query /> }).forget();
@@ -29,13 +30,13 @@ pub fn mount_run(root: HtmlElement) {
 
 /// The root of the exercises, whose content is a chunk of its own.
 #[component]
-fn Exercises(query: String, place: Place) -> impl IntoView {
+fn Exercises(query: String, place: Placement) -> impl IntoView {
     init_page(&query, place);
-    if place == Place::Embedded {
+    if place == Placement::Embedded {
         commands::listen(query);
     }
     view! {
-        <div class="course" class:embed=place == Place::Embedded>
+        <div class="course" class:embed=place == Placement::Embedded>
             <Notices />
             <Lazy chunk=Chunk::Course is_wanted=Memo::new(|_| true) />
         </div>

@@ -17,21 +17,21 @@ struct Arguments {
 
 fn main() -> Result<(), Box<dyn Error>> {
     if let Some(folder) = Arguments::parse().presets {
-        return Ok(site::files_of_presets()
-            .try_for_each(|(name, text)| write(&folder.join(name), text.as_bytes()))?);
+        return Ok(site::preset_files()
+            .try_for_each(|(name, text)| write_if_changed(&folder.join(name), text.as_bytes()))?);
     }
     let root = Path::new(".");
-    for (name, text) in [site::files(root)?, site::documents(root)?].concat() {
-        write(&root.join(name), text.as_bytes())?;
+    for (name, text) in [site::generated_files(root)?, site::updated_documents(root)?].concat() {
+        write_if_changed(&root.join(name), text.as_bytes())?;
     }
     for (name, bitmap) in site::bitmaps() {
-        write(&root.join(name), &bitmap.encode_png()?)?;
+        write_if_changed(&root.join(name), &bitmap.encode_png()?)?;
     }
     Ok(())
 }
 
 /// Leaves a fresh file alone, so that nothing is rebuilt because of it.
-fn write(path: &Path, content: &[u8]) -> io::Result<()> {
+fn write_if_changed(path: &Path, content: &[u8]) -> io::Result<()> {
     if fs::read(path).is_ok_and(|old| old == content) {
         return Ok(());
     }

@@ -5,17 +5,17 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use locksim_params::Query;
-use locksim_view::course::Position;
-use locksim_view::diagram::{Place, Scene, image};
+use locksim_view::course::LessonPosition;
+use locksim_view::diagram::{Placement, Scene, adaptive_svg_file};
 
 use super::incidents::{INCIDENTS, Incident};
 
 /// The cases that the article itself shows: the system, and the label of the report.
-const SHOWN: [(&str, &str); 3] =
+const FEATURED_INCIDENTS: [(&str, &str); 3] =
     [("etcd", "etcd#11457"), ("ShedLock", "ShedLock#1502"), ("Redisson", "redisson#5698")];
 
 /// The width of the figures' pictures, in pixels.
-const WIDTH: f64 = 480.0;
+const FIGURE_WIDTH: f64 = 480.0;
 
 #[derive(Template)]
 #[template(path = "article.html")]
@@ -23,10 +23,10 @@ pub struct Article<'a> {
     pub figures: &'a Figures,
 }
 
-fn cases() -> impl Iterator<Item = (&'static str, &'static Incident)> {
+fn featured_incidents() -> impl Iterator<Item = (&'static str, &'static Incident)> {
     let find =
         |(system, label)| Some((system, INCIDENTS.iter().find(|it| it.reference.label == label)?));
-    SHOWN.into_iter().filter_map(find)
+    FEATURED_INCIDENTS.into_iter().filter_map(find)
 }
 
 /// The pictures that templates have asked for, by the names of their files.
@@ -43,15 +43,15 @@ pub struct Figure {
 }
 
 impl Figures {
-    pub fn of(&self, query: &'static str) -> Figure {
-        let scene = Scene::of(&Query::parse(query).0, Place::Beside);
+    pub fn add(&self, query: &'static str) -> Figure {
+        let scene = Scene::of(&Query::parse(query).0, Placement::Sidebar);
         let name = if query.is_empty() {
             "usual".into()
         } else {
             query.replace(['=', '&', '.', ':', '~'], "-")
         };
-        let (file, picture) = (format!("runs/{name}.svg"), scene.still(WIDTH));
-        self.0.borrow_mut().insert(file.clone(), image(&picture, &scene.spoken()));
+        let (file, picture) = (format!("runs/{name}.svg"), scene.static_diagram(FIGURE_WIDTH));
+        self.0.borrow_mut().insert(file.clone(), adaptive_svg_file(&picture, &scene.alt_text()));
         Figure { query, scene, file, height: picture.height }
     }
 

@@ -3,21 +3,21 @@
 use std::path::Path;
 use std::{fs, io};
 
-use locksim_params::{Query, View};
-use locksim_view::course::Position;
+use locksim_params::{Query, ViewOptions};
+use locksim_view::course::LessonPosition;
 use locksim_view::diagram::embed::Host;
-use locksim_view::diagram::{Place, Scene};
+use locksim_view::diagram::{Placement, Scene};
 
-use super::guide::example;
-use super::reference::{attributes, events, keys};
+use super::guide::example_snippet;
+use super::reference::{attributes_table, events_table, keys_table};
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///
 /// # Errors
 ///
 /// If a document cannot be read, or lacks a mark.
-pub fn documents(root: &Path) -> io::Result<Vec<(String, String)>> {
-    let snippet = |host| format!("```html\n{}```\n", example(host));
+pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
+    let snippet = |host| format!("```html\n{}```\n", example_snippet(host));
     let fill = |name: &str, sections: &[(&str, String)]| {
         let mut text = fs::read_to_string(root.join(name))?;
         for (mark, section) in sections {
@@ -32,29 +32,29 @@ pub fn documents(root: &Path) -> io::Result<Vec<(String, String)>> {
     let embedding = [
         ("element", snippet(Host::Html)),
         ("iframe", snippet(Host::Iframe)),
-        ("attributes", attributes().markdown()),
-        ("events", events().markdown()),
+        ("attributes", attributes_table().markdown()),
+        ("events", events_table().markdown()),
     ];
     Ok(vec![
         fill("README.md", &[("element", snippet(Host::Html))])?,
         fill("docs/embedding.md", &embedding)?,
-        fill("docs/teaching.md", &[("chapters", lecture())])?,
-        fill("docs/links.md", &[("keys", keys().markdown())])?,
+        fill("docs/teaching.md", &[("chapters", lecture_notes())])?,
+        fill("docs/links.md", &[("keys", keys_table().markdown())])?,
     ])
 }
 
 /// The notes for a lecture: a row for each stop of the lesson.
-fn lecture() -> String {
-    let row = |position: Position| {
-        let (stop, chapter) = (position.stop(), position.chapter());
-        let number = position.number().map(|it| format!("{it}. ")).unwrap_or_default();
-        let is_first = Position::beginnings().any(|it| it == position);
+fn lecture_notes() -> String {
+    let row = |position: LessonPosition| {
+        let (stop, chapter) = (position.step(), position.chapter());
+        let number = position.chapter_number().map(|it| format!("{it}. ")).unwrap_or_default();
+        let is_first = LessonPosition::chapter_starts().any(|it| it == position);
         let title = if is_first { number + chapter.title } else { String::new() };
         let query = stop.query();
-        let slide = Query { view: View { present: true, ..query.view }, ..*query }.resolve();
-        let end = Scene::of(&slide, Place::Page).verdict.title.replace('\u{a0}', " ");
-        format!("| {title} | `?{}` | {} | {end} |\n", slide.print(), stop.point)
+        let slide = Query { view: ViewOptions { present: true, ..query.view }, ..*query }.resolve();
+        let end = Scene::of(&slide, Placement::Page).verdict.title.replace('\u{a0}', " ");
+        format!("| {title} | `?{}` | {} | {end} |\n", slide.print(), stop.takeaway)
     };
     let head = "| chapter | link | what to say | it ends with |\n| --- | --- | --- | --- |\n";
-    [head.into()].into_iter().chain(Position::all().map(row)).collect()
+    [head.into()].into_iter().chain(LessonPosition::all().map(row)).collect()
 }

@@ -2,18 +2,18 @@
 //! snippets.
 
 use askama::Template;
-use locksim_params::{Keyword, Query, Subject};
-use locksim_view::diagram::embed::{Choices, File, Host, file, snippet};
+use locksim_params::{Keyword, Query, QuizSubject};
+use locksim_view::diagram::embed::{EmbedOptions, Host, SupportFile, snippet, support_file};
 
 /// An address that stands for the reader's own.
-const SITE: &str = "https://your.host/locks/";
+const EXAMPLE_SITE_URL: &str = "https://your.host/locks/";
 
 /// The run that the examples show.
-const RUN: &str = "service=redlock&scenario=clock-jump";
+const EXAMPLE_QUERY: &str = "service=redlock&scenario=clock-jump";
 
 /// The example of a steered figure. The guide shows this code, and runs it.
-const STEERED: &str = include_str!("templates/steered.html");
-const STEERING: &str = include_str!("../../assets/guide/steering.js");
+const SCRIPTING_EXAMPLE_HTML: &str = include_str!("templates/steered.html");
+const SCRIPTING_EXAMPLE_JS: &str = include_str!("../../assets/guide/steering.js");
 
 #[derive(Template)]
 #[template(path = "guide.html")]
@@ -25,19 +25,22 @@ pub fn guide() -> String {
 }
 
 /// The snippet that the guide and the documents show for a host.
-pub fn example(host: Host) -> String {
-    snippet(SITE, &Query::parse(RUN).0, &Choices::new(host))
+pub fn example_snippet(host: Host) -> String {
+    snippet(EXAMPLE_SITE_URL, &Query::parse(EXAMPLE_QUERY).0, &EmbedOptions::new(host))
 }
 
 /// The snippet of a figure that asks a question.
-fn quiz(site: &str) -> String {
-    let choices = Choices { question: Some(Subject::Stored), ..Choices::new(Host::Html) };
+fn quiz_snippet(site: &str) -> String {
+    let choices =
+        EmbedOptions { question: Some(QuizSubject::Stored), ..EmbedOptions::new(Host::Html) };
     snippet(site, &Query::default(), &choices)
 }
 
 /// Each host with its snippet, and the file that it needs.
-fn hosts() -> impl Iterator<Item = (Host, String, Option<File>)> {
-    Host::ALL.iter().map(|&host| (host, example(host), file(SITE, &Choices::new(host))))
+fn host_snippets() -> impl Iterator<Item = (Host, String, Option<SupportFile>)> {
+    Host::ALL.iter().map(|&host| {
+        (host, example_snippet(host), support_file(EXAMPLE_SITE_URL, &EmbedOptions::new(host)))
+    })
 }
 
 #[cfg(test)]
@@ -46,7 +49,7 @@ mod tests {
 
     #[test]
     fn the_steering_example_has_no_blank_line_at_which_markdown_would_end_it() {
-        assert!(![STEERED, STEERING].concat().contains("\n\n"));
+        assert!(![SCRIPTING_EXAMPLE_HTML, SCRIPTING_EXAMPLE_JS].concat().contains("\n\n"));
     }
 
     #[test]

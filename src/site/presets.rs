@@ -4,17 +4,17 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 use locksim_analysis::table::cells;
-use locksim_model::Policy;
-use locksim_params::{Keyword, Params, Quiz, ResolvedQuery, Subject};
-use locksim_view::diagram::{Place, Scene, svg};
+use locksim_model::StorageCheckKind;
+use locksim_params::{Keyword, Params, Quiz, QuizSubject, ResolvedQuery};
+use locksim_view::diagram::{Placement, Scene, svg};
 
-use crate::app::{Figure, Prepared};
+use crate::app::{Figure, PrecomputedFollowUp};
 
 /// Each service in each scenario, also with fencing tokens if it has them. The names are those that
 /// `assets/v1/still.js` asks for.
 pub fn presets() -> BTreeMap<String, ResolvedQuery> {
     let with_each = |(service, scenario)| {
-        [Policy::Any, Policy::Fencing].map(|storage| Params {
+        [StorageCheckKind::Unchecked, StorageCheckKind::Fencing].map(|storage| Params {
             service,
             scenario,
             storage,
@@ -23,43 +23,46 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
     };
     let named = |run: Params| {
         (
-            [run.service.word(), run.scenario.word(), run.storage.word()].join("-"),
+            [run.service.keyword(), run.scenario.keyword(), run.storage.keyword()].join("-"),
             run.resolve().into(),
         )
     };
-    cells().flat_map(with_each).filter(|run| run.allows(run.storage)).map(named).collect()
+    cells().flat_map(with_each).filter(|run| run.supports_policy(run.storage)).map(named).collect()
 }
 
 /// The figure of each preset, without a question and with each one, as file names and HTML.
-pub fn files_of_presets() -> impl Iterator<Item = (String, String)> {
+pub fn preset_files() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, preset)| {
-        let prepared = Prepared::of(&preset);
-        [None].into_iter().chain(Subject::ALL.iter().copied().map(Some)).flat_map(move |question| {
-            let preset =
-                preset.edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
-            let html = Owner::new().with(|| {
-                view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }.to_html()
-            });
-            let question = question.map_or("none", Subject::word);
-            [
-                (format!("{name}.{question}.html"), html),
-                (format!("{name}-slide.{question}.html"), slide(&preset)),
-            ]
-        })
+        let prepared = PrecomputedFollowUp::compute(&preset);
+        [None].into_iter().chain(QuizSubject::ALL.iter().copied().map(Some)).flat_map(
+            move |question| {
+                let preset = preset
+                    .edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
+                let html = Owner::new().with(|| {
+                    view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }
+                        .to_html()
+                });
+                let question = question.map_or("none", QuizSubject::keyword);
+                [
+                    (format!("{name}.{question}.html"), html),
+                    (format!("{name}-slide.{question}.html"), slide_svg(&preset)),
+                ]
+            },
+        )
     })
 }
 
 /// The picture of a figure that fills a slide. `assets/v1/still.js` gives it its label.
-fn slide(preset: &ResolvedQuery) -> String {
+fn slide_svg(preset: &ResolvedQuery) -> String {
     const WIDTH: f64 = 1_256.0;
-    let scene = Scene::of(preset, Place::Embedded);
-    svg(&scene.still_or_asked(preset.view.quiz, WIDTH), "")
+    let scene = Scene::of(preset, Placement::Embedded);
+    svg(&scene.static_or_quiz_diagram(preset.view.quiz, WIDTH), "")
 }
 
 #[cfg(test)]
 mod tests {
     use locksim_params::Query;
-    use locksim_view::diagram::Runs;
+    use locksim_view::diagram::SceneSpec;
 
     use super::*;
 
@@ -72,7 +75,7 @@ mod tests {
             assert_eq!(parsed, *preset);
             // A static figure cannot wait for its scene.
             assert!(
-                Scene::quick(Runs::of(preset), Place::Embedded).is_some(),
+                Scene::try_quick(SceneSpec::of(preset), Placement::Embedded).is_some(),
                 "{}",
                 preset.print()
             );

@@ -1,21 +1,21 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
 use askama::Template;
-use locksim_params::{KEYS, Kind, schema};
+use locksim_params::{KEYS, ValueKind, schema};
 use serde_json::json;
 
-use super::contract::{ATTRIBUTES, EVENTS, Told};
+use super::contract::{ATTRIBUTES, EVENTS, EventDelivery};
 
 /// The attributes of the element, for TypeScript.
 #[derive(Template)]
 #[template(path = "keys.d.ts", escape = "none")]
-pub struct Types;
+pub struct TypeDeclarations;
 
 /// Returns the keys that accept `on` as a JSON array. The custom element treats these as boolean
 /// attributes.
-pub fn switches() -> String {
+pub fn boolean_keys_json() -> String {
     let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
-    let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING]).collect();
+    let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING_ALIAS]).collect();
     format!("{}\n", json!(names))
 }
 
@@ -39,27 +39,27 @@ impl Table {
 }
 
 /// Every key of a query.
-pub fn keys() -> Table {
-    let rows = schema::rows().into_iter().map(Vec::from).collect();
+pub fn keys_table() -> Table {
+    let rows = schema::reference_rows().into_iter().map(Vec::from).collect();
     Table { head: &["key", "values", "default", "meaning"], rows }
 }
 
 /// Every attribute of the custom element that is no key.
-pub fn attributes() -> Table {
+pub fn attributes_table() -> Table {
     let rows = ATTRIBUTES.iter().map(|attribute| {
-        vec![format!("`{}`", attribute.name), attribute.values.into(), attribute.meaning.into()]
+        vec![format!("`{}`", attribute.name), attribute.values.into(), attribute.description.into()]
     });
     Table { head: &["attribute", "values", "meaning"], rows: rows.collect() }
 }
 
 /// Everything that a figure tells the page around it.
-pub fn events() -> Table {
+pub fn events_table() -> Table {
     let rows = EVENTS.iter().map(|event| {
-        let told = match event.told {
-            Told::Everybody => "message, event",
-            Told::Messages => "message",
+        let told = match event.delivery {
+            EventDelivery::MessageAndEvent => "message, event",
+            EventDelivery::MessageOnly => "message",
         };
-        vec![format!("`{}`", event.name), told.into(), event.data.into(), event.meaning.into()]
+        vec![format!("`{}`", event.name), told.into(), event.data.into(), event.description.into()]
     });
     Table { head: &["name", "comes as", "data", "meaning"], rows: rows.collect() }
 }

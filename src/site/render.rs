@@ -1,8 +1,8 @@
 //! Renders the templates in `templates`.
 
-use locksim_view::text::keep_units;
+use locksim_view::text::nowrap_units;
 
 /// A template as HTML.
 pub fn render(template: &impl askama::Template) -> String {
-    keep_units(&template.to_string())
+    nowrap_units(&template.to_string())
 }

@@ -8,12 +8,12 @@ use anyhow::{Context as _, Result, ensure};
 use which::which;
 use xshell::{PushDir, Shell, cmd};
 
-use crate::packages::{self, Missing, Package};
+use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
 use crate::tools;
 
 /// Where systems install Chrome or Chromium.
-const CHROMIUM: [&str; 6] = [
+const CHROMIUM_CANDIDATES: [&str; 6] = [
     "google-chrome",
     "chromium",
     "chromium-browser",
@@ -22,7 +22,7 @@ const CHROMIUM: [&str; 6] = [
     r"C:\Program Files\Google\Chrome\Application\chrome.exe",
 ];
 
-const ENGINES: [Package; 4] = [
+const ENGINE_PACKAGES: [Package; 4] = [
     ("firefox-esr", "firefox-esr"),
     ("webkit2gtk-driver", "WebKitWebDriver"),
     ("xvfb", "Xvfb"),
@@ -31,8 +31,8 @@ const ENGINES: [Package; 4] = [
 
 /// Runs Playwright with these arguments.
 pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
-    let chromium = chromium(sh)?;
-    let _folder = enter_tests(sh)?;
+    let chromium = find_chromium(sh)?;
+    let _folder = enter_test_dir(sh)?;
     step("Browser tests", || {
         Ok(cmd!(sh, "node node_modules/@playwright/test/cli.js test {arguments...}")
             .env("CHROMIUM", chromium)
@@ -47,16 +47,16 @@ pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     tools::require_npm_packages(sh, "tests/hosts")?;
     let _python =
         sh.push_env("PYTHONPATH", tools::python_packages(sh, "tests/hosts/requirements.txt")?);
-    let _path = sh.push_env("PATH", tools::path_with(&tools::MDBOOK.provide(sh)?)?);
+    let _path = sh.push_env("PATH", tools::prepend_to_path(&tools::MDBOOK.find_or_install(sh)?)?);
     test(sh, &[&["--config=hosts".into()], arguments].concat())
 }
 
 /// Uses each function of the page once in Firefox and in WebKit. WebDriver drives them, because
 /// Playwright needs builds of its own for these two.
 pub fn test_engines(sh: &Shell) -> Result<()> {
-    packages::require(sh, &ENGINES)?;
-    let _folder = enter_tests(sh)?;
-    let path = tools::path_with(&tools::GECKODRIVER.provide(sh)?)?;
+    packages::require(sh, &ENGINE_PACKAGES)?;
+    let _folder = enter_test_dir(sh)?;
+    let path = tools::prepend_to_path(&tools::GECKODRIVER.find_or_install(sh)?)?;
     step("Browser tests in Firefox and WebKit", || {
         let node =
             cmd!(sh, "xvfb-run --auto-servernum node --test --test-reporter=spec engines.mjs");
@@ -65,24 +65,26 @@ pub fn test_engines(sh: &Shell) -> Result<()> {
 }
 
 /// Installs the tests' npm packages, and changes into their folder.
-fn enter_tests(sh: &Shell) -> Result<PushDir<'_>> {
+fn enter_test_dir(sh: &Shell) -> Result<PushDir<'_>> {
     tools::require_npm_packages(sh, "tests/browser")?;
     ensure!(
         sh.path_exists("dist/index.html"),
-        Missing("there is no site to test. Run `cargo xtask build`.".into())
+        MissingPrerequisite("there is no site to test. Run `cargo xtask build`.".into())
     );
     Ok(sh.push_dir("tests/browser"))
 }
 
 /// Finds Chromium, and installs it if possible.
-fn chromium(sh: &Shell) -> Result<PathBuf> {
+fn find_chromium(sh: &Shell) -> Result<PathBuf> {
     let chosen = env::var_os("CHROMIUM").filter(|value| !value.is_empty()).map(PathBuf::from);
-    if let Some(chromium) = chosen.or_else(|| CHROMIUM.iter().find_map(|name| which(name).ok())) {
+    if let Some(chromium) =
+        chosen.or_else(|| CHROMIUM_CANDIDATES.iter().find_map(|name| which(name).ok()))
+    {
         return Ok(chromium);
     }
     ensure!(
         cfg!(target_os = "linux"),
-        Missing("install Chrome or Chromium, or set CHROMIUM to its path.".into())
+        MissingPrerequisite("install Chrome or Chromium, or set CHROMIUM to its path.".into())
     );
     packages::require(sh, &[("chromium", "chromium")])?;
     Ok(which("chromium")?)

@@ -12,17 +12,13 @@ use anyhow::{Context as _, Result};
 /// `fill` writes into a folder beside the final one, and only a complete folder gets the final
 /// name. So an interrupted installation is never mistaken for a finished one. If two runs need the
 /// same tool at once, the second waits for the first and uses its installation.
-pub fn installation(name: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
-    let cache = folder(|variable| env::var_os(variable))
+pub fn get_or_install(name: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
+    let cache = cache_dir(|variable| env::var_os(variable))
         .context("no place to install tools: set LOCK_SIMULATOR_CACHE to a folder")?;
-    install_below(&path::absolute(cache)?, name, fill)
+    install_in(&path::absolute(cache)?, name, fill)
 }
 
-fn install_below(
-    cache: &Path,
-    name: &str,
-    fill: impl FnOnce(&Path) -> Result<()>,
-) -> Result<PathBuf> {
+fn install_in(cache: &Path, name: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
     let whole = cache.join(name);
     if whole.is_dir() {
         return Ok(whole);
@@ -51,7 +47,7 @@ fn install_below(
 }
 
 /// The place of the cache: the project's own variable, the user's cache folder, or its default.
-fn folder(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
+fn cache_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let path = |name| variable(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     path("LOCK_SIMULATOR_CACHE")
         .or_else(|| Some(path("XDG_CACHE_HOME")?.join("lock-simulator")))
@@ -66,15 +62,15 @@ mod tests {
     use super::*;
 
     /// The cache folder in an environment of just these variables.
-    fn folder_with(variables: &[(&str, &str)]) -> Option<PathBuf> {
-        folder(|name| {
+    fn cache_dir_with(variables: &[(&str, &str)]) -> Option<PathBuf> {
+        cache_dir(|name| {
             let (_, value) = variables.iter().find(|(variable, _)| *variable == name)?;
             Some(OsString::from(value))
         })
     }
 
     /// An empty folder for one test.
-    fn scratch(test: &str) -> PathBuf {
+    fn scratch_dir(test: &str) -> PathBuf {
         let folder = env::temp_dir().join(format!("xtask-{test}-{}", std::process::id()));
         fs::create_dir_all(&folder).expect("the temporary folder is writable");
         folder
@@ -87,25 +83,25 @@ mod tests {
             ("XDG_CACHE_HOME", "/var/ann"),
             ("LOCK_SIMULATOR_CACHE", "/tools"),
         ];
-        assert_eq!(folder_with(&variables), Some("/tools".into()));
-        assert_eq!(folder_with(&variables[..2]), Some("/var/ann/lock-simulator".into()));
-        assert_eq!(folder_with(&variables[..1]), Some("/home/ann/.cache/lock-simulator".into()));
-        assert_eq!(folder_with(&[]), None);
+        assert_eq!(cache_dir_with(&variables), Some("/tools".into()));
+        assert_eq!(cache_dir_with(&variables[..2]), Some("/var/ann/lock-simulator".into()));
+        assert_eq!(cache_dir_with(&variables[..1]), Some("/home/ann/.cache/lock-simulator".into()));
+        assert_eq!(cache_dir_with(&[]), None);
     }
 
     #[test]
     fn an_empty_variable_counts_as_unset() {
         assert_eq!(
-            folder_with(&[("LOCK_SIMULATOR_CACHE", ""), ("HOME", "/home/ann")]),
+            cache_dir_with(&[("LOCK_SIMULATOR_CACHE", ""), ("HOME", "/home/ann")]),
             Some("/home/ann/.cache/lock-simulator".into())
         );
     }
 
     #[test]
     fn an_installation_is_made_once() {
-        let cache = scratch("once");
-        let first = install_below(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?));
-        let second = install_below(&cache, "tool-1", |_| bail!("installed twice"));
+        let cache = scratch_dir("once");
+        let first = install_in(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?));
+        let second = install_in(&cache, "tool-1", |_| bail!("installed twice"));
         assert_eq!(
             first.expect("the first run installs"),
             second.expect("the second run finds it")
@@ -115,14 +111,14 @@ mod tests {
 
     #[test]
     fn a_failed_installation_is_begun_again() {
-        let cache = scratch("again");
-        let failed = install_below(&cache, "tool-1", |folder| {
+        let cache = scratch_dir("again");
+        let failed = install_in(&cache, "tool-1", |folder| {
             fs::create_dir(folder)?;
             fs::write(folder.join("half"), "")?;
             bail!("interrupted")
         });
         assert!(failed.is_err(), "a failure was hidden");
-        let whole = install_below(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?))
+        let whole = install_in(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?))
             .expect("the second run installs");
         assert!(!whole.join("half").exists(), "the first attempt was kept");
         fs::remove_dir_all(cache).expect("the temporary folder can be removed");

@@ -6,22 +6,22 @@ use anyhow::{Result, ensure};
 use clap::ValueEnum as _;
 use xshell::{Shell, cmd};
 
-use crate::command::{Selection, Suite};
+use crate::command::{Suite, SuiteSelection};
 use crate::lint::lint;
-use crate::packages::Missing;
+use crate::packages::MissingPrerequisite;
 use crate::step::step;
-use crate::tools::{self, WASM};
+use crate::tools::{self, WASM_TARGET};
 use crate::{browser, conformance, site};
 
 impl Suite {
     fn run(self, sh: &Shell) -> Result<()> {
         match self {
-            Suite::Lints => lints(sh),
+            Suite::Lints => run_lints(sh),
             Suite::Native => step("Native tests", || {
                 Ok(cmd!(sh, "cargo test --locked --config .cargo/sweeps.toml").run()?)
             }),
             Suite::Dependencies => {
-                let deny = tools::CARGO_DENY.provide(sh)?;
+                let deny = tools::CARGO_DENY.find_or_install(sh)?;
                 // Advisories change without a commit and need GitHub, so a workflow checks them.
                 step("Dependencies", || {
                     Ok(cmd!(sh, "{deny} --workspace --locked check bans licenses sources").run()?)
@@ -37,7 +37,7 @@ impl Suite {
 }
 
 /// Runs the selected suites, and lists those for which this machine lacks something.
-pub fn run(sh: &Shell, selection: &Selection) -> Result<()> {
+pub fn run(sh: &Shell, selection: &SuiteSelection) -> Result<()> {
     let suites = Suite::value_variants().iter().copied().filter(|it| selection.includes(*it));
     let is_ci = env::var("CI").is_ok_and(|value| value == "true");
     println!("{}", run_each(suites, is_ci, |suite| suite.run(sh))?);
@@ -53,7 +53,7 @@ fn run_each(
     let mut left_out = String::new();
     for suite in suites {
         if let Err(error) = run(suite) {
-            left_out += &format!("\n  {suite:?}: {}", error.downcast::<Missing>()?);
+            left_out += &format!("\n  {suite:?}: {}", error.downcast::<MissingPrerequisite>()?);
         }
     }
     if left_out.is_empty() {
@@ -63,13 +63,13 @@ fn run_each(
     Ok(format!("The checks that ran passed. Left out:{left_out}"))
 }
 
-fn lints(sh: &Shell) -> Result<()> {
+fn run_lints(sh: &Shell) -> Result<()> {
     tools::require_linters(sh)?;
     tools::require_wasm_target(sh)?;
     step("Lints", || {
         cmd!(sh, "cargo fmt --all --check").run()?;
         lint(sh, &[])?;
-        let page = ["--target", WASM, "--no-default-features", "--features", "split"];
+        let page = ["--target", WASM_TARGET, "--no-default-features", "--features", "split"];
         Ok(cmd!(sh, "cargo clippy --locked --bin lock-simulator {page...} -- --deny warnings")
             .run()?)
     })
@@ -83,19 +83,19 @@ mod tests {
 
     const SUITES: [Suite; 2] = [Suite::Chromium, Suite::Engines];
 
-    fn lacks_a_program(suite: Suite) -> Result<()> {
-        Err(Missing(format!("get {suite:?}")).into())
+    fn fail_with_missing_tool(suite: Suite) -> Result<()> {
+        Err(MissingPrerequisite(format!("get {suite:?}")).into())
     }
 
     #[test]
     fn a_suite_that_cannot_run_is_listed_and_the_next_one_is_tried() {
-        let summary = run_each(SUITES, false, lacks_a_program).expect("nothing failed");
+        let summary = run_each(SUITES, false, fail_with_missing_tool).expect("nothing failed");
         assert!(summary.ends_with("Chromium: get Chromium\n  Engines: get Engines"), "{summary}");
     }
 
     #[test]
     fn in_ci_a_suite_that_cannot_run_is_a_failure() {
-        assert!(run_each(SUITES, true, lacks_a_program).is_err());
+        assert!(run_each(SUITES, true, fail_with_missing_tool).is_err());
         assert!(run_each(SUITES, true, |_| Ok(())).is_ok());
     }
 

@@ -21,7 +21,7 @@ pub enum Command {
     /// Write the generated files, and the generated parts of the documents.
     Codegen,
     /// Run every check that can run here. With CI=true, a check that cannot run is a failure.
-    Test(Selection),
+    Test(SuiteSelection),
     /// Test the site in dist/ with Chromium.
     Browser {
         /// Arguments for Playwright.
@@ -66,7 +66,7 @@ pub enum Suite {
 
 /// Which suites `test` runs.
 #[derive(Debug, PartialEq, Eq, Args)]
-pub struct Selection {
+pub struct SuiteSelection {
     /// Only the lints and all native tests.
     #[arg(long, conflicts_with = "only")]
     quick: bool,
@@ -81,7 +81,7 @@ pub struct Selection {
     no_servers: bool,
 }
 
-impl Selection {
+impl SuiteSelection {
     /// Whether the flags ask for a suite.
     pub fn includes(&self, suite: Suite) -> bool {
         let is_excluded = match suite {

@@ -7,12 +7,12 @@ use which::which;
 use xshell::{Shell, cmd};
 
 use crate::lint::lint;
-use crate::packages::{self, Missing, Package};
+use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
 use crate::{cache, tools};
 
 /// The Python packages of the snippets.
-const REQUIREMENTS: &str = "tests/snippets/requirements.txt";
+const SNIPPET_REQUIREMENTS: &str = "tests/snippets/requirements.txt";
 
 const LOCK_SERVICES: [Package; 4] = [
     ("etcd-server", "etcd"),
@@ -22,12 +22,12 @@ const LOCK_SERVICES: [Package; 4] = [
 ];
 
 /// The harness needs these to compile its client of etcd.
-const PROTOC: [Package; 2] = [
+const PROTOC_PACKAGES: [Package; 2] = [
     ("protobuf-compiler", "protoc"),
     ("libprotobuf-dev", "/usr/include/google/protobuf/descriptor.proto"),
 ];
 
-const FOR_SNIPPETS: &[Package] = &[
+const SNIPPET_PACKAGES: &[Package] = &[
     ("postgresql", "/usr/lib/postgresql"),
     ("etcd-server", "etcd"),
     ("etcd-client", "etcdctl"),
@@ -35,7 +35,7 @@ const FOR_SNIPPETS: &[Package] = &[
     ("python3-pip", "pip3"),
 ];
 
-const FOR_CLIENTS: &[Package] = &[
+const CLIENT_PACKAGES: &[Package] = &[
     ("postgresql", "/usr/lib/postgresql"),
     ("pgbouncer", "/usr/sbin/pgbouncer"),
     ("openssl", "openssl"),
@@ -50,9 +50,9 @@ const QUICK_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedl
 fn require_harness(sh: &Shell) -> Result<()> {
     ensure!(
         cfg!(all(target_os = "linux", target_arch = "x86_64")),
-        Missing("it needs Linux on x86-64. Use the container `rust:bookworm`.".into())
+        MissingPrerequisite("it needs Linux on x86-64. Use the container `rust:bookworm`.".into())
     );
-    packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC].concat())
+    packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC_PACKAGES].concat())
 }
 
 /// Runs the harness in `crates/harness`. Without arguments, it tries a sample of the table.
@@ -64,11 +64,11 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
         && command == "clients"
         && !rest.iter().any(|it| it == "--help" || it == "-h")
     {
-        packages::require(sh, FOR_CLIENTS)?;
+        packages::require(sh, CLIENT_PACKAGES)?;
         tools::require_npm(sh)?;
         if needs_conda(rest) && ["kube-apiserver", "consul"].iter().any(|it| which(it).is_err()) {
-            harness =
-                harness.env("PATH", tools::path_with(&conda_packages(sh)?.join("bin/consul"))?);
+            harness = harness
+                .env("PATH", tools::prepend_to_path(&conda_packages(sh)?.join("bin/consul"))?);
         }
     }
     step("Real lock services", || Ok(harness.run()?))
@@ -87,10 +87,10 @@ fn needs_conda(arguments: &[String]) -> bool {
 /// The folder with Kubernetes and Consul. Debian 12 has neither.
 fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     let packages = ["kubernetes-server=1.34.3", "consul=1.7.3"];
-    cache::installation(&packages.join("-").replace('=', "-"), |root| {
+    cache::get_or_install(&packages.join("-").replace('=', "-"), |root| {
         ensure!(
             which("micromamba").is_ok(),
-            Missing(format!(
+            MissingPrerequisite(format!(
                 "Kubernetes and Consul are missing. Install micromamba, which needs no root \
                  (https://mamba.readthedocs.io), or put kube-apiserver and consul on the PATH. To leave \
                  them out, name other clients: `cargo xtask conformance clients {}`",
@@ -119,8 +119,8 @@ pub fn test(sh: &Shell) -> Result<()> {
 
 /// Runs the code that the page recommends, on real servers and on emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
-    packages::require(sh, FOR_SNIPPETS)?;
-    let packages = tools::python_packages(sh, REQUIREMENTS)?;
+    packages::require(sh, SNIPPET_PACKAGES)?;
+    let packages = tools::python_packages(sh, SNIPPET_REQUIREMENTS)?;
     step("The code that the page recommends", || {
         Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
     })

@@ -5,7 +5,6 @@
 
 #![expect(clippy::disallowed_methods, reason = "only the simulator must work without the clock")]
 
-mod address;
 mod browser;
 mod cache;
 mod check;
@@ -16,6 +15,7 @@ mod optimize;
 mod packages;
 mod release;
 mod site;
+mod site_url;
 mod split;
 mod stamp;
 mod step;
@@ -44,7 +44,7 @@ fn main() -> ExitCode {
 /// Carries a command out in the project's folder.
 fn run(command: &Command) -> Result<()> {
     let sh = Shell::new()?;
-    sh.change_dir(project_folder()?);
+    sh.change_dir(project_root()?);
     match command {
         Command::Serve { port } => site::serve(&sh, *port),
         Command::Build => site::build(&sh),
@@ -57,7 +57,7 @@ fn run(command: &Command) -> Result<()> {
 }
 
 /// The folder of the checkout, which is the one above this package's.
-fn project_folder() -> Result<PathBuf> {
+fn project_root() -> Result<PathBuf> {
     let package = env::var_os("CARGO_MANIFEST_DIR")
         .context("this program has to be started by cargo, as `cargo xtask`")?;
     let mut folder = PathBuf::from(package);

@@ -11,15 +11,15 @@ use crate::step::step;
 
 /// This machine lacks something that cannot be installed from here. The text says how to get it.
 #[derive(Debug)]
-pub struct Missing(pub String);
+pub struct MissingPrerequisite(pub String);
 
-impl fmt::Display for Missing {
+impl fmt::Display for MissingPrerequisite {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(&self.0)
     }
 }
 
-impl std::error::Error for Missing {}
+impl std::error::Error for MissingPrerequisite {}
 
 /// The name of a Debian package, and a program on the `PATH` or an absolute path that it provides.
 pub type Package = (&'static str, &'static str);
@@ -39,8 +39,11 @@ pub fn require(sh: &Shell, packages: &[Package]) -> Result<()> {
         return Ok(());
     }
     let list = names.join(" ");
-    let missing =
-        || Missing(format!("packages are missing. On Debian 12: `sudo apt-get install {list}`"));
+    let missing = || {
+        MissingPrerequisite(format!(
+            "packages are missing. On Debian 12: `sudo apt-get install {list}`"
+        ))
+    };
     let is_root = || cmd!(sh, "id -u").quiet().read().is_ok_and(|id| id == "0");
     ensure!(which("apt-get").is_ok() && is_root(), missing());
     step(&format!("Installing {list}"), || {

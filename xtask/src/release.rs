@@ -11,10 +11,10 @@ use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
 use crate::step::step;
-use crate::{address, tools};
+use crate::{site_url, tools};
 
 /// The files in `dist/` that the page loads.
-const FILES: [&str; 8] = [
+const APP_FILES: [&str; 8] = [
     "check.css",
     "colours.css",
     "figure.css",
@@ -26,12 +26,12 @@ const FILES: [&str; 8] = [
 ];
 
 /// The content security policy: pages may load and run only the site's own files.
-const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' \
+const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self' \
                       'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; \
                       frame-src 'self'; base-uri 'self'; form-action 'none'";
 
 /// Makes a release of the site in `dist/`. `address` is where it will be published, if known.
-pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
+pub fn finalize(sh: &Shell, address: Option<&str>) -> Result<()> {
     step("Making a release of it", || {
         let esbuild = tools::npm_program(sh, "esbuild")?;
         for script in ["lock-simulator.js", "start.js", "sw.js"] {
@@ -43,18 +43,18 @@ pub fn finish(sh: &Shell, address: Option<&str>) -> Result<()> {
             sh.write_file(&file, minify.quiet().read()?)?;
         }
         sh.remove_path("dist/replay.js")?;
-        let folder = move_files(sh)?;
+        let folder = move_to_hashed_dir(sh)?;
         let is_page = |file: &PathBuf| file.extension().is_some_and(|it| it == "html");
         let pages = sh.read_dir("dist")?.into_iter().filter(is_page);
         for page in pages {
             let html = sh.read_file(&page)?;
             // A packed page has its files and its policy in it.
             if !html.contains("Content-Security-Policy") {
-                sh.write_file(page, with_policy(&named(&html, &folder))?)?;
+                sh.write_file(page, with_csp(&prefix_file_names(&html, &folder))?)?;
             }
         }
         allow_figures(sh, "dist/embedding.html")?;
-        address.map_or(Ok(()), |address| address::write_address(sh, address))
+        address.map_or(Ok(()), |address| site_url::write_site_url(sh, address))
     })
 }
 
@@ -74,10 +74,10 @@ fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
 }
 
 /// Moves the files and the program's chunks into their folder, and returns its name.
-fn move_files(sh: &Shell) -> Result<String> {
+fn move_to_hashed_dir(sh: &Shell) -> Result<String> {
     let mut files = sh.read_dir("dist")?;
     files.retain(|file| {
-        FILES.iter().any(|name| file.ends_with(name))
+        APP_FILES.iter().any(|name| file.ends_with(name))
             || file.extension().is_some_and(|it| it == "wasm")
     });
     let mut hash = Sha256::new();
@@ -94,15 +94,17 @@ fn move_files(sh: &Shell) -> Result<String> {
 }
 
 /// Puts the folder before the name of each of the files in a text.
-fn named(text: &str, folder: &str) -> String {
-    FILES
+fn prefix_file_names(text: &str, folder: &str) -> String {
+    APP_FILES
         .iter()
         .fold(text.to_string(), |text, file| text.replace(file, &format!("{folder}/{file}")))
 }
 
 /// Adds the content security policy to a page, before everything that it applies to.
-fn with_policy(html: &str) -> Result<String> {
-    let meta = format!("<meta http-equiv=\"Content-Security-Policy\" content=\"{POLICY}\">");
+fn with_csp(html: &str) -> Result<String> {
+    let meta = format!(
+        "<meta http-equiv=\"Content-Security-Policy\" content=\"{CONTENT_SECURITY_POLICY}\">"
+    );
     let head = html.find("<meta ").context("the page has no head that could have a policy")?;
     Ok(format!("{}{meta}{}", &html[..head], &html[head..]))
 }
@@ -115,13 +117,13 @@ mod tests {
     fn every_file_is_named_with_its_folder_and_nothing_else_is() {
         let html = "<link href=./page.css><script src=../start.js data-script=./lock-simulator.js></script>";
         let wanted = "<link href=./a/page.css><script src=../a/start.js data-script=./a/lock-simulator.js></script>";
-        assert_eq!(named(html, "a"), wanted);
-        assert_eq!(named("<lock-simulator>", "a"), "<lock-simulator>");
+        assert_eq!(prefix_file_names(html, "a"), wanted);
+        assert_eq!(prefix_file_names("<lock-simulator>", "a"), "<lock-simulator>");
     }
 
     #[test]
     fn the_policy_comes_first_in_the_head() {
-        let page = with_policy("<html lang=en><meta charset=utf-8>").expect("a head");
+        let page = with_csp("<html lang=en><meta charset=utf-8>").expect("a head");
         assert!(
             page.starts_with("<html lang=en><meta http-equiv=\"Content-Security-Policy\""),
             "{page}"

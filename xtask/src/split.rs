@@ -11,19 +11,19 @@ use wasm_split_cli_support::{Options, transform};
 use xshell::{Shell, cmd};
 
 use crate::optimize::optimize;
-use crate::tools::{self, WASM};
+use crate::tools::{self, WASM_TARGET};
 
 /// The splitter needs the linker's relocations.
 pub const RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
 
 /// Files that most readers fetch anyway. A module is in the first whose chunks all need it.
-const USUAL: [(&str, &[&str]); 3] =
+const COMMON_BUNDLES: [(&str, &[&str]); 3] =
     [("common", &["page", "check"]), ("page", &["page"]), ("advice", &["advice"])];
 
 /// Writes the core, its script and the chunks into `dist/`.
 pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
-    let target = tools::target_folder(sh)?;
-    let program = sh.read_binary_file(target.join(WASM).join("wasm/lock-simulator.wasm"))?;
+    let target = tools::target_dir(sh)?;
+    let program = sh.read_binary_file(target.join(WASM_TARGET).join("wasm/lock-simulator.wasm"))?;
     let scratch = sh.create_temp_dir()?;
     let folder = scratch.path();
     let main = folder.join("lock-simulator.wasm");
@@ -42,7 +42,7 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     let core = folder.join("lock-simulator_bg.wasm");
     optimize(sh, &[vec![core.clone()], split.split_modules].concat(), &target.join("optimized"))?;
     sh.copy_file(core, "dist")?;
-    join_modules(sh, folder, &files(split.prefetch_map))?;
+    join_modules(sh, folder, &group_modules(split.prefetch_map))?;
 
     // As one script, it saves the browser a round trip.
     let (esbuild, script) = (tools::npm_program(sh, "esbuild")?, folder.join("lock-simulator.js"));
@@ -55,7 +55,9 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
 ///
 /// The splitter makes a module for each set of chunks that share code. Those are dozens, and most are
 /// tiny.
-fn files(needs: impl IntoIterator<Item = (String, Vec<String>)>) -> BTreeMap<String, Vec<String>> {
+fn group_modules(
+    needs: impl IntoIterator<Item = (String, Vec<String>)>,
+) -> BTreeMap<String, Vec<String>> {
     let mut users = BTreeMap::<String, BTreeSet<String>>::new();
     for (chunk, modules) in needs {
         for module in modules {
@@ -65,8 +67,9 @@ fn files(needs: impl IntoIterator<Item = (String, Vec<String>)>) -> BTreeMap<Str
     let mut files = BTreeMap::<String, Vec<String>>::new();
     for (module, chunks) in users {
         let only = chunks.first().filter(|_| chunks.len() == 1).map(String::as_str);
-        let usual =
-            USUAL.into_iter().find(|(_, users)| users.iter().all(|it| chunks.contains(*it)));
+        let usual = COMMON_BUNDLES
+            .into_iter()
+            .find(|(_, users)| users.iter().all(|it| chunks.contains(*it)));
         let name = usual.map(|(name, _)| name).or(only).unwrap_or("shared");
         files.entry(format!("split_{name}.wasm")).or_default().push(module);
     }
@@ -109,8 +112,10 @@ mod tests {
         ];
         let needs =
             needs.map(|(chunk, it)| (chunk.into(), it.split(' ').map(Into::into).collect()));
-        let files: Vec<String> =
-            files(needs).iter().map(|(file, it)| format!("{file}: {}", it.join(" "))).collect();
+        let files: Vec<String> = group_modules(needs)
+            .iter()
+            .map(|(file, it)| format!("{file}: {}", it.join(" ")))
+            .collect();
         let wanted = [
             "split_advice.wasm: sums",
             "split_common.wasm: all",

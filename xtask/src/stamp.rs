@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use sha2::{Digest as _, Sha256};
 
 /// Folders that hold only what is built or fetched.
-const DERIVED: [&str; 2] = ["node_modules", "target"];
+const IGNORED_DIRS: [&str; 2] = ["node_modules", "target"];
 
 /// All that decides what a step makes, and what it has made.
 pub struct Stamp {
@@ -23,34 +23,34 @@ pub struct Stamp {
 
 impl Stamp {
     /// Does the work, unless input and output are as it left them the last time. Whether it did.
-    pub fn renew(&self, work: impl FnOnce() -> Result<()>) -> Result<bool> {
-        let input = self.input()?;
-        if fs::read_to_string(&self.file).ok() == Some(input.clone() + &self.output()?) {
+    pub fn run_if_stale(&self, work: impl FnOnce() -> Result<()>) -> Result<bool> {
+        let input = self.input_hash()?;
+        if fs::read_to_string(&self.file).ok() == Some(input.clone() + &self.output_hash()?) {
             return Ok(false);
         }
         work()?;
         // If a file was saved meanwhile, nobody knows what the output was made from.
-        let made_from = if self.input()? == input { input } else { String::new() };
+        let made_from = if self.input_hash()? == input { input } else { String::new() };
         self.file.parent().map_or(Ok(()), fs::create_dir_all)?;
-        fs::write(&self.file, made_from + &self.output()?)?;
+        fs::write(&self.file, made_from + &self.output_hash()?)?;
         Ok(true)
     }
 
-    fn input(&self) -> Result<String> {
+    fn input_hash(&self) -> Result<String> {
         let mut all = Sha256::new_with_prefix(&self.settings);
-        self.inputs.iter().try_for_each(|path| hash(path, &mut all))?;
+        self.inputs.iter().try_for_each(|path| hash_path(path, &mut all))?;
         Ok(format!("{:x}", all.finalize()))
     }
 
-    fn output(&self) -> Result<String> {
+    fn output_hash(&self) -> Result<String> {
         let mut all = Sha256::new();
-        hash(&self.output, &mut all)?;
+        hash_path(&self.output, &mut all)?;
         Ok(format!("{:x}", all.finalize()))
     }
 }
 
 /// Adds names and content of a file or a folder. One that is missing adds only its name.
-fn hash(path: &Path, into: &mut Sha256) -> Result<()> {
+fn hash_path(path: &Path, into: &mut Sha256) -> Result<()> {
     let unreadable = || format!("cannot read {}", path.display());
     into.update(path.as_os_str().as_encoded_bytes());
     if path.is_file() {
@@ -58,9 +58,9 @@ fn hash(path: &Path, into: &mut Sha256) -> Result<()> {
     } else if path.is_dir() {
         let entries = fs::read_dir(path).with_context(unreadable)?;
         let mut inner = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>>>()?;
-        inner.retain(|it| !DERIVED.iter().any(|name| it.ends_with(name)));
+        inner.retain(|it| !IGNORED_DIRS.iter().any(|name| it.ends_with(name)));
         inner.sort();
-        inner.iter().try_for_each(|it| hash(it, into))?;
+        inner.iter().try_for_each(|it| hash_path(it, into))?;
     }
     Ok(())
 }
@@ -84,18 +84,18 @@ mod tests {
             output: at("out"),
         };
         let work = || Ok(sh.write_file(at("out/result"), "done")?);
-        assert!(stamp.renew(work)? && !stamp.renew(work)?);
+        assert!(stamp.run_if_stale(work)? && !stamp.run_if_stale(work)?);
         for file in ["in/a", "in/deep/b", "out/result"] {
             sh.write_file(at(file), "changed")?;
-            assert!(stamp.renew(work)? && !stamp.renew(work)?, "{file}");
+            assert!(stamp.run_if_stale(work)? && !stamp.run_if_stale(work)?, "{file}");
         }
         sh.write_file(at("in/node_modules/a"), "fetched")?;
-        assert!(!stamp.renew(work)?);
+        assert!(!stamp.run_if_stale(work)?);
         stamp.settings = "another compiler".into();
-        assert!(stamp.renew(|| bail!("interrupted")).is_err());
-        assert!(stamp.renew(|| Ok(sh.write_file(at("in/a"), "saved meanwhile")?))?);
+        assert!(stamp.run_if_stale(|| bail!("interrupted")).is_err());
+        assert!(stamp.run_if_stale(|| Ok(sh.write_file(at("in/a"), "saved meanwhile")?))?);
         sh.write_file(at("in/a"), "changed")?;
-        assert!(stamp.renew(work)?);
+        assert!(stamp.run_if_stale(work)?);
         Ok(())
     }
 }

@@ -9,12 +9,12 @@ pub fn step<T>(name: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
     println!("==> {name}");
     let begin = Instant::now();
     let result = work().with_context(|| format!("{name} failed"))?;
-    println!("    {name}: {}", spoken(begin.elapsed()));
+    println!("    {name}: {}", format_duration(begin.elapsed()));
     Ok(result)
 }
 
 /// A duration for readers: to 0.1 s below a minute, and to the second above.
-fn spoken(duration: Duration) -> String {
+fn format_duration(duration: Duration) -> String {
     match duration.as_secs() {
         0..60 => format!("{:.1} s", duration.as_secs_f64()),
         seconds => format!("{} min {} s", seconds / 60, seconds % 60),
@@ -27,11 +27,11 @@ mod tests {
 
     #[test]
     fn a_short_step_is_timed_to_the_tenth_of_a_second() {
-        assert_eq!(spoken(Duration::from_millis(1_240)), "1.2 s");
+        assert_eq!(format_duration(Duration::from_millis(1_240)), "1.2 s");
     }
 
     #[test]
     fn a_long_step_is_timed_in_minutes() {
-        assert_eq!(spoken(Duration::from_secs(245)), "4 min 5 s");
+        assert_eq!(format_duration(Duration::from_secs(245)), "4 min 5 s");
     }
 }

@@ -11,15 +11,15 @@ use sha2::{Digest as _, Sha256};
 use which::{which, which_in};
 use xshell::{Shell, cmd};
 
-use crate::packages::Missing;
+use crate::packages::MissingPrerequisite;
 use crate::step::step;
 use crate::{cache, version};
 
 /// The oldest Node.js that the tools and tests run on.
-const OLDEST_NODE: u32 = 20;
+const MIN_NODE_VERSION: u32 = 20;
 
 /// The target that the site's program is compiled for.
-pub const WASM: &str = "wasm32-unknown-unknown";
+pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
 /// A program from crates.io.
 pub struct Tool<'a> {
@@ -39,21 +39,22 @@ pub const CARGO_DENY: Tool =
 /// format that changes with every version.
 pub fn wasm_bindgen(lock: &str) -> Result<Tool<'_>> {
     let version =
-        version::locked(lock, "wasm-bindgen").context("Cargo.lock has no wasm-bindgen")?;
+        version::from_lockfile(lock, "wasm-bindgen").context("Cargo.lock has no wasm-bindgen")?;
     Ok(Tool { program: "wasm-bindgen", package: "wasm-bindgen-cli", version })
 }
 
 impl Tool<'_> {
     /// The path of the program: on the `PATH` if it has the right version there, else in the cache.
-    pub fn provide(&self, sh: &Shell) -> Result<PathBuf> {
+    pub fn find_or_install(&self, sh: &Shell) -> Result<PathBuf> {
         let Self { program, package, version } = *self;
-        if let Some(found) = which(program).ok().filter(|found| self.works(sh, found)) {
+        if let Some(found) = which(program).ok().filter(|found| self.has_pinned_version(sh, found))
+        {
             return Ok(found);
         }
         // wasm-bindgen's lock file names versions that a registry may no longer offer. Cargo checks
         // its downloads against the index all the same.
         let locked = (program != "wasm-bindgen").then_some("--locked");
-        let root = cache::installation(&format!("{package}-{version}"), |root| {
+        let root = cache::get_or_install(&format!("{package}-{version}"), |root| {
             step(&format!("Compiling {package} {version}, once (a few minutes)"), || {
                 // The tools have little to do, so optimizing them would cost more than it saves.
                 Ok(cmd!(sh, "cargo install --quiet {locked...} --root {root} {package}@{version} --bin {program}")
@@ -65,26 +66,26 @@ impl Tool<'_> {
         })?;
         let installed = root.join("bin").join(program).with_extension(env::consts::EXE_EXTENSION);
         ensure!(
-            self.works(sh, &installed),
+            self.has_pinned_version(sh, &installed),
             "{program} does not work; remove {} to install it anew",
             root.display()
         );
         Ok(installed)
     }
 
-    fn works(&self, sh: &Shell, program: &Path) -> bool {
+    fn has_pinned_version(&self, sh: &Shell, program: &Path) -> bool {
         let answer = cmd!(sh, "{program} --version").quiet().ignore_stderr().read();
-        answer.is_ok_and(|answer| self.accepts(&answer))
+        answer.is_ok_and(|answer| self.matches_version(&answer))
     }
 
     /// Whether an answer to `--version` names the right version.
-    fn accepts(&self, answer: &str) -> bool {
-        version::reported(answer) == Some(self.version)
+    fn matches_version(&self, answer: &str) -> bool {
+        version::from_tool_output(answer) == Some(self.version)
     }
 }
 
 /// The `PATH`, with the folder of a program in front.
-pub fn path_with(program: &Path) -> Result<OsString> {
+pub fn prepend_to_path(program: &Path) -> Result<OsString> {
     let path = env::var_os("PATH").unwrap_or_default();
     let folders = program.parent().map(PathBuf::from).into_iter().chain(env::split_paths(&path));
     env::join_paths(folders).context("the folder of tools has a name that PATH cannot hold")
@@ -101,8 +102,10 @@ pub fn npm_program(sh: &Shell, name: &str) -> Result<PathBuf> {
 pub fn require_npm(sh: &Shell) -> Result<PathBuf> {
     let node = cmd!(sh, "node --version").quiet().ignore_stderr().read();
     let major = node.ok().and_then(|node| version::major(node.trim_start_matches('v')));
-    let npm = which("npm").ok().filter(|_| major >= Some(OLDEST_NODE)).ok_or_else(|| {
-        Missing(format!("install Node.js {OLDEST_NODE} or later, with npm: https://nodejs.org"))
+    let npm = which("npm").ok().filter(|_| major >= Some(MIN_NODE_VERSION)).ok_or_else(|| {
+        MissingPrerequisite(format!(
+            "install Node.js {MIN_NODE_VERSION} or later, with npm: https://nodejs.org"
+        ))
     })?;
     Ok(npm)
 }
@@ -124,7 +127,7 @@ pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
 /// Installs the Python packages of a requirements file into the cache. Returns their folder.
 pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
     let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
-    cache::installation(&name, |root| {
+    cache::get_or_install(&name, |root| {
         step(&format!("Installing {requirements}"), || {
             // pip checks each download against the hash in the index.
             let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
@@ -137,8 +140,9 @@ pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
 
 /// Makes sure that Rust can compile for the browser.
 pub fn require_wasm_target(sh: &Shell) -> Result<()> {
-    let libraries = cmd!(sh, "rustc --print target-libdir --target {WASM}").quiet().read()?;
-    if Path::new(&libraries).is_dir() { Ok(()) } else { rustup_add(sh, "target", WASM) }
+    let libraries =
+        cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").quiet().read()?;
+    if Path::new(&libraries).is_dir() { Ok(()) } else { rustup_add(sh, "target", WASM_TARGET) }
 }
 
 /// Makes sure that rustfmt and Clippy are installed.
@@ -155,7 +159,9 @@ pub fn require_linters(sh: &Shell) -> Result<()> {
 fn rustup_add(sh: &Shell, kind: &str, name: &str) -> Result<()> {
     ensure!(
         which("rustup").is_ok(),
-        Missing(format!("Rust's {kind} {name} is missing. Install https://rustup.rs to add it."))
+        MissingPrerequisite(format!(
+            "Rust's {kind} {name} is missing. Install https://rustup.rs to add it."
+        ))
     );
     step(
         &format!("Adding Rust's {kind} {name}"),
@@ -164,7 +170,7 @@ fn rustup_add(sh: &Shell, kind: &str, name: &str) -> Result<()> {
 }
 
 /// Where Cargo builds. Users can move it.
-pub fn target_folder(sh: &Shell) -> Result<PathBuf> {
+pub fn target_dir(sh: &Shell) -> Result<PathBuf> {
     let metadata = cmd!(sh, "cargo metadata --no-deps --format-version 1").quiet().read()?;
     let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
     Ok(metadata["target_directory"].as_str().context("Cargo names no target folder")?.into())
@@ -180,8 +186,8 @@ mod tests {
     fn wasm_bindgen_has_to_be_the_version_in_the_lock_file() {
         let tool =
             wasm_bindgen("name = \"wasm-bindgen\"\nversion = \"0.2.130\"\n").expect("it is locked");
-        assert!(tool.accepts("wasm-bindgen 0.2.130"), "the same version");
-        assert!(!tool.accepts("wasm-bindgen 0.2.131"), "another version");
+        assert!(tool.matches_version("wasm-bindgen 0.2.130"), "the same version");
+        assert!(!tool.matches_version("wasm-bindgen 0.2.131"), "another version");
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Versions, as tools report them and as `Cargo.lock` records them.
 
 /// The version in a tool's answer to `--version`: its first word like `1.2` or `v1.2`.
-pub fn reported(answer: &str) -> Option<&str> {
+pub fn from_tool_output(answer: &str) -> Option<&str> {
     let mut words = answer.split_whitespace().map(|word| word.trim_start_matches('v'));
     words.find(|word| word.starts_with(|letter: char| letter.is_ascii_digit()))
 }
@@ -12,7 +12,7 @@ pub fn major(version: &str) -> Option<u32> {
 }
 
 /// The version of a package in the text of a `Cargo.lock`.
-pub fn locked<'a>(lock: &'a str, package: &str) -> Option<&'a str> {
+pub fn from_lockfile<'a>(lock: &'a str, package: &str) -> Option<&'a str> {
     let name = format!("name = \"{package}\"");
     let mut lines = lock.lines();
     lines.find(|line| *line == name)?;
@@ -25,11 +25,11 @@ mod tests {
 
     #[test]
     fn a_version_is_found_in_what_each_tool_answers() {
-        assert_eq!(reported("trunk 0.21.14\n"), Some("0.21.14"));
-        assert_eq!(reported("wasm-bindgen 0.2.130"), Some("0.2.130"));
-        assert_eq!(reported("wasm-opt version 132 (version_132)"), Some("132"));
-        assert_eq!(reported("mdbook v0.5.2"), Some("0.5.2"));
-        assert_eq!(reported("command not found"), None);
+        assert_eq!(from_tool_output("trunk 0.21.14\n"), Some("0.21.14"));
+        assert_eq!(from_tool_output("wasm-bindgen 0.2.130"), Some("0.2.130"));
+        assert_eq!(from_tool_output("wasm-opt version 132 (version_132)"), Some("132"));
+        assert_eq!(from_tool_output("mdbook v0.5.2"), Some("0.5.2"));
+        assert_eq!(from_tool_output("command not found"), None);
     }
 
     #[test]
@@ -53,7 +53,7 @@ dependencies = [
  \"cfg-if\",
 ]
 ";
-        assert_eq!(locked(lock, "wasm-bindgen"), Some("0.2.130"));
-        assert_eq!(locked(lock, "wasm"), None);
+        assert_eq!(from_lockfile(lock, "wasm-bindgen"), Some("0.2.130"));
+        assert_eq!(from_lockfile(lock, "wasm"), None);
     }
 }

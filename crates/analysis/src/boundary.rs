@@ -18,7 +18,7 @@ pub struct Boundary {
 ///
 /// It samples the range in `parts` equal steps, and bisects wherever two samples differ. If the outcome
 /// changes and changes back between two samples, neither change is found.
-pub fn boundaries(
+pub fn find_boundaries(
     max: Duration,
     parts: u64,
     mut class_at: impl FnMut(Duration) -> OutcomeClass,
@@ -27,12 +27,12 @@ pub fn boundaries(
     let mut low = probe(Duration::ZERO);
     let mut found = vec![low];
     for part in 1..=parts {
-        let sample = probe(whole_millis(max * part / parts));
+        let sample = probe(truncate_to_millis(max * part / parts));
         // There may be several changes between two samples.
         while low.class != sample.class {
             let mut high = sample;
             while high.from > low.from + PRECISION {
-                let middle = whole_millis(low.from + high.from.saturating_sub(low.from) / 2);
+                let middle = truncate_to_millis(low.from + high.from.saturating_sub(low.from) / 2);
                 let middle = probe(middle.max(low.from + PRECISION));
                 if middle.class == low.class { low = middle } else { high = middle }
             }
@@ -44,7 +44,7 @@ pub fn boundaries(
     found
 }
 
-fn whole_millis(duration: Duration) -> Duration {
+fn truncate_to_millis(duration: Duration) -> Duration {
     Duration::from_millis(duration.as_millis())
 }
 
@@ -59,7 +59,7 @@ mod tests {
     /// What is found between 0 and 1 s with so many parts, and how many values were tried.
     fn find(parts: u64, ends: impl Fn(u64) -> OutcomeClass) -> (Vec<(u64, OutcomeClass)>, u32) {
         let mut tried = 0;
-        let found = boundaries(millis(1_000), parts, |value| {
+        let found = find_boundaries(millis(1_000), parts, |value| {
             tried += 1;
             ends(value.as_millis())
         });

@@ -6,8 +6,8 @@
 use std::cell::RefCell;
 
 use locksim_model::{
-    Budget, ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start,
-    Trace,
+    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start,
+    StepBudget, Trace,
 };
 use locksim_params::faults::print_fault;
 use locksim_params::{Key, Resolved, ranges, schema};
@@ -15,7 +15,7 @@ use locksim_params::{Key, Resolved, ranges, schema};
 use super::run::work_overlaps;
 
 /// About how many events the search for one smallest set of causes may simulate.
-const MOST_EVENTS: usize = 300_000;
+const MAX_SEARCH_EVENTS: usize = 300_000;
 
 /// The diagnosis of a run.
 #[derive(Clone, PartialEq, Debug)]
@@ -31,10 +31,10 @@ pub struct Diagnosis {
 pub struct Finding {
     /// What happened. A late write is reported only if nothing was lost, done twice or done at
     /// once, and a missed job only if the job runs again.
-    pub harm: Property,
+    pub property: Property,
     /// Whose data was lost, who wrote late or twice, or who went without the lock. In alphabetical
     /// order.
-    pub victims: Vec<ClientId>,
+    pub affected_clients: Vec<ClientId>,
     /// A smallest set without which the harm disappears. If each of two faults is enough, it has
     /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
     pub causes: Vec<Cause>,
@@ -44,21 +44,21 @@ pub struct Finding {
 }
 
 /// Whether a property does harm in a run. A late write does none where a check rules a loss out.
-pub fn does_harm(property: Property, outcome: &Outcome) -> bool {
+pub fn is_violated(property: Property, outcome: &Outcome) -> bool {
     property.severity() < OutcomeClass::Incomplete
-        && property.is_in(outcome)
-        && !(property == Property::LateWrite && outcome.is_guarded)
+        && property.occurred_in(outcome)
+        && !(property == Property::LateWrite && outcome.is_protected)
 }
 
-fn victims(harm: Property, trace: &Trace) -> Vec<ClientId> {
+fn affected_clients(harm: Property, trace: &Trace) -> Vec<ClientId> {
     let mut victims = match harm {
-        Property::LostUpdate => overwritten(trace),
-        Property::LeaseOverlap => first_overlap(trace).into_iter().flatten().collect(),
+        Property::LostUpdate => overwritten_clients(trace),
+        Property::LeaseOverlap => first_lease_overlap(trace).into_iter().flatten().collect(),
         Property::WorkOverlap => {
             work_overlaps(trace).into_iter().flat_map(|it| it.clients).collect()
         }
         Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
-        other => involved(trace, other),
+        other => involved_clients(trace, other),
     };
     victims.sort_unstable();
     victims.dedup();
@@ -82,7 +82,7 @@ impl Cause {
 
     /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
     /// the scenario is written as that scenario.
-    pub fn print(&self, run: &Resolved) -> String {
+    pub fn to_query_text(&self, run: &Resolved) -> String {
         let key = match self {
             Cause::Fault(fault) => return print_fault(fault),
             Cause::Setting(key) => *key,
@@ -95,27 +95,34 @@ impl Cause {
 
 /// Diagnoses a run whose trace is given.
 pub fn diagnose(run: &Resolved, trace: &Trace) -> Diagnosis {
-    diagnose_within(run, trace, &Budget::unlimited())
+    diagnose_within(run, trace, &StepBudget::unlimited())
 }
 
 /// The same. It means nothing if the budget is spent afterwards.
-pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &Budget) -> Diagnosis {
+pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget) -> Diagnosis {
     let class = trace.outcome.class();
     let is_reported = |harm: &Property| {
-        does_harm(*harm, &trace.outcome)
+        is_violated(*harm, &trace.outcome)
             && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
             && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
     };
-    let reruns = Reruns { run, budget, known: RefCell::default() };
+    let reruns = Reruns { run, budget, cache: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
-    for harm in Property::ALL.iter().copied().filter(is_reported) {
-        let causes = causes(trace, harm, &findings, &reruns);
-        let mut conditions = suspects(reruns.run);
-        conditions.retain(|it| !causes.contains(it) && !does_harm(harm, &reruns.without(&[*it])));
+    for property in Property::ALL.iter().copied().filter(is_reported) {
+        let causes = find_causes(trace, property, &findings, &reruns);
+        let mut conditions = candidate_causes(reruns.run);
+        conditions.retain(|it| {
+            !causes.contains(it) && !is_violated(property, &reruns.outcome_without(&[*it]))
+        });
         if !causes.iter().chain(&conditions).any(Cause::is_fault) {
-            conditions.extend(redundant_faults(harm, &reruns));
+            conditions.extend(redundant_faults(property, &reruns));
         }
-        findings.push(Finding { harm, victims: victims(harm, trace), causes, conditions });
+        findings.push(Finding {
+            property,
+            affected_clients: affected_clients(property, trace),
+            causes,
+            conditions,
+        });
     }
     Diagnosis { class, findings }
 }
@@ -124,17 +131,17 @@ pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &Budget) ->
 /// made once.
 struct Reruns<'a> {
     run: &'a Resolved,
-    budget: &'a Budget,
-    known: RefCell<Vec<(Cause, Outcome)>>,
+    budget: &'a StepBudget,
+    cache: RefCell<Vec<(Cause, Outcome)>>,
 }
 
 impl Reruns<'_> {
-    fn without(&self, causes: &[Cause]) -> Outcome {
-        let mut known = self.known.borrow_mut();
+    fn outcome_without(&self, causes: &[Cause]) -> Outcome {
+        let mut known = self.cache.borrow_mut();
         if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
-        let outcome = Outcome::within(*without(self.run, causes).setup(), self.budget);
+        let outcome = Outcome::with_budget(*without_causes(self.run, causes).setup(), self.budget);
         if let [cause] = causes {
             known.push((*cause, outcome.clone()));
         }
@@ -160,17 +167,17 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 }
 
 /// The same run without some faults, and with the defaults of some settings.
-pub fn without(run: &Resolved, causes: &[Cause]) -> Resolved {
+pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
     let repeats = run.setup().workload.kind().repeats();
     run.to_custom().edit(|params| {
         params.faults =
             params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
-                true => repeats.then(|| placeholder(fault)),
+                true => repeats.then(|| noop_fault(fault)),
                 false => Some(fault),
             });
         for cause in causes {
             if let Cause::Setting(key) = cause {
-                params.set(key, key.default());
+                params.set(key, key.default_value());
             }
         }
     })
@@ -178,28 +185,38 @@ pub fn without(run: &Resolved, causes: &[Cause]) -> Resolved {
 
 /// A fault without any effect, at the end of another one. A job or a leader runs until its last
 /// fault, and a fault must not be blamed just because the run is shorter without it.
-fn placeholder(fault: Fault) -> Fault {
+fn noop_fault(fault: Fault) -> Fault {
     let start = match fault.start {
-        Start::At(at) => Start::At((at + fault.length()).min(ranges::LATEST)),
+        Start::At(at) => Start::At((at + fault.duration()).min(ranges::MAX_FAULT_START)),
         Start::After { client, anchor, offset } => Start::After {
             client,
             anchor,
-            offset: (offset + fault.length()).min(*ranges::FAULT.end()),
+            offset: (offset + fault.duration()).min(*ranges::FAULT.end()),
         },
     };
-    Fault::outage(Duration::ZERO).starting(start)
+    Fault::outage(Duration::ZERO).with_start(start)
 }
 
 /// All that can be taken out of a run. Where several explanations are equally small, the earlier
 /// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
 /// of equally long ones the last in the list.
-pub fn suspects(run: &Resolved) -> Vec<Cause> {
+pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     use schema::*;
     // These say which run it is. Another value makes another run, and not a mended one.
-    let fixed =
-        [&LIBRARY, &SERVICE, &WORKLOAD, &SCENARIO, &STORAGE, &MARK, &TOKEN, &PAUSE, &FAULTS, &SEED];
+    let fixed = [
+        &LIBRARY,
+        &SERVICE,
+        &WORKLOAD,
+        &SCENARIO,
+        &STORAGE,
+        &FENCE_READS,
+        &TOKEN,
+        &PAUSE,
+        &FAULTS,
+        &SEED,
+    ];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
-    let likely = [&JOB, &WORK, &RENEW, &LATENCY];
+    let likely = [&CLIENT_A, &WORK, &RENEW, &LATENCY];
     // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.
     let last = [&LEASE];
     let custom = *run.to_custom().params();
@@ -207,43 +224,45 @@ pub fn suspects(run: &Resolved) -> Vec<Cause> {
         .iter()
         .copied()
         .filter(|key| ![&fixed[..], &bugs, &likely, &last].iter().any(|keys| keys.contains(key)));
-    let is_changed = |key: &&Key| custom.get(key) != key.default() && (key.matters)(&custom);
+    let is_changed =
+        |key: &&Key| custom.get(key) != key.default_value() && (key.is_relevant)(&custom);
     let mut faults = run.setup().faults.to_vec();
-    faults.sort_by_key(|fault| fault.length());
+    faults.sort_by_key(|fault| fault.duration());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
         .chain(likely.into_iter().chain(others).chain(last).filter(is_changed).map(Cause::Setting))
         .collect()
 }
 
-fn causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
+fn find_causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
     let known = all_causes(worse);
-    let run = |causes: &[Cause]| reruns.without(causes);
+    let run = |causes: &[Cause]| reruns.outcome_without(causes);
     // One fault can mask another. So the causes have to work together with the known ones too.
     let cures = |causes: &[Cause]| {
-        !does_harm(harm, &run(causes))
+        !is_violated(harm, &run(causes))
             && (known.is_empty() || {
                 let outcome = run(&[&known, causes].concat());
-                !does_harm(harm, &outcome)
-                    && worse.iter().all(|finding| !does_harm(finding.harm, &outcome))
+                !is_violated(harm, &outcome)
+                    && worse.iter().all(|finding| !is_violated(finding.property, &outcome))
             })
     };
-    let suspects = suspects(reruns.run);
-    let mut runs_left = suspects.len() + MOST_EVENTS / trace.events.len().max(100);
+    let suspects = candidate_causes(reruns.run);
+    let mut runs_left = suspects.len() + MAX_SEARCH_EVENTS / trace.events.len().max(100);
     let smallest = (1..suspects.len())
-        .find_map(|size| first_subset(&suspects, size, &[], &mut runs_left, &cures));
-    smallest.unwrap_or_else(|| minimized(suspects, cures))
+        .find_map(|size| find_subset(&suspects, size, &[], &mut runs_left, &cures));
+    smallest.unwrap_or_else(|| minimize_causes(suspects, cures))
 }
 
 /// The faults that all have to go for a harm to go. Empty if it needs no fault.
 fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
-    let faults: Vec<Cause> = suspects(reruns.run).into_iter().filter(Cause::is_fault).collect();
-    let cures = |causes: &[Cause]| !does_harm(harm, &reruns.without(causes));
-    if faults.len() > 1 && cures(&faults) { minimized(faults, cures) } else { Vec::new() }
+    let faults: Vec<Cause> =
+        candidate_causes(reruns.run).into_iter().filter(Cause::is_fault).collect();
+    let cures = |causes: &[Cause]| !is_violated(harm, &reruns.outcome_without(causes));
+    if faults.len() > 1 && cures(&faults) { minimize_causes(faults, cures) } else { Vec::new() }
 }
 
 /// Leaves out one cause after another, for as long as the rest `cures`.
-fn minimized(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
+fn minimize_causes(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
     while let Some(fewer) = (0..causes.len())
         .rev()
         .map(|index| [&causes[..index], &causes[index + 1..]].concat())
@@ -255,7 +274,7 @@ fn minimized(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Ca
 }
 
 /// The first set that `cures`, of `chosen` and `size` more suspects.
-fn first_subset(
+fn find_subset(
     suspects: &[Cause],
     size: usize,
     chosen: &[Cause],
@@ -270,7 +289,7 @@ fn first_subset(
         return cures(chosen).then(|| chosen.to_vec());
     }
     suspects.iter().enumerate().find_map(|(index, &suspect)| {
-        first_subset(
+        find_subset(
             &suspects[index + 1..],
             size - 1,
             &[chosen, &[suspect]].concat(),
@@ -281,7 +300,7 @@ fn first_subset(
 }
 
 /// Who saved something between another write's read and its arrival.
-fn overwritten(trace: &Trace) -> Vec<ClientId> {
+fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
     let (mut saved, mut victims) = (Vec::new(), Vec::new());
     for event in &trace.events {
         if let EventKind::WriteAccepted { write, version } = event.kind {
@@ -289,7 +308,7 @@ fn overwritten(trace: &Trace) -> Vec<ClientId> {
                 saved
                     .iter()
                     .rev()
-                    .take_while(|(_, unread)| *unread > write.base)
+                    .take_while(|(_, unread)| *unread > write.base_version)
                     .map(|(client, _)| *client),
             );
             saved.push((write.client, version));
@@ -298,15 +317,15 @@ fn overwritten(trace: &Trace) -> Vec<ClientId> {
     victims
 }
 
-fn first_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
+fn first_lease_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
     let mut leases = trace.spans();
-    leases.retain(|span| span.kind == SpanKind::Promise && span.from < span.to);
+    leases.retain(|span| span.kind == SpanKind::LocalLease && span.from < span.to);
     let pair = leases.windows(2).find(|pair| pair[1].from < pair[0].to)?;
     Some([pair[0].client, pair[1].client])
 }
 
 /// The clients whose writes or other events prove a property.
-fn involved(trace: &Trace, property: Property) -> Vec<ClientId> {
+fn involved_clients(trace: &Trace, property: Property) -> Vec<ClientId> {
     let proofs = trace.proofs().into_iter().filter(|proof| proof.property == property);
     let writer = |event: usize| match trace.events[event].kind {
         EventKind::WriteAccepted { write, .. } => Some(write.client),

@@ -13,20 +13,20 @@
 //! | [`table`] | every service in every scenario |
 //! | [`comparison`] | where two runs part |
 
+pub mod annotation;
 mod boundary;
 pub mod comparison;
 pub mod diagnosis;
 pub mod editor;
 pub mod explanation;
-mod folds;
-mod losses;
-pub mod moment;
+mod loss_ranges;
 pub mod quiz;
+mod repetition;
 pub mod run;
 pub mod table;
 
+pub use annotation::annotate;
 pub use diagnosis::diagnose;
 pub use explanation::{explain, explain_within};
-pub use losses::losses;
-pub use moment::moments;
+pub use loss_ranges::data_loss_ranges;
 pub use run::Run;

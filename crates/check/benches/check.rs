@@ -3,7 +3,7 @@
 use divan::Bencher;
 use locksim_check::adviser::advise;
 use locksim_check::query::CheckQuery;
-use locksim_check::text::Answer;
+use locksim_check::text::Report;
 
 fn main() {
     divan::main();
@@ -24,5 +24,5 @@ fn main() {
 ])]
 fn answer(bencher: Bencher, link: &str) {
     let query = CheckQuery::parse(link).0;
-    bencher.bench(|| Answer::of(&advise(divan::black_box(&query))));
+    bencher.bench(|| Report::of(&advise(divan::black_box(&query))));
 }

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::ExitCode;
 
-use locksim_view::course::{EXERCISES, Exercise, Grade, Grading, Submission, submissions};
+use locksim_view::course::{EXERCISES, Exercise, Grade, Grading, Submission, parse_submissions};
 
-use super::{plain, print, text_line};
+use super::{replace_nbsp, text_output, write_output};
 
 /// What stands for a student whose links have no name before them.
-const NAMELESS: &str = "(no name)";
+const UNNAMED_STUDENT: &str = "(no name)";
 
 /// Grades a file. `assigned` are the numbers of the exercises that count; none stands for all.
 pub fn grade(file: &Path, assigned: &[u8]) -> ExitCode {
@@ -17,7 +17,7 @@ pub fn grade(file: &Path, assigned: &[u8]) -> ExitCode {
         Ok(bytes) => String::from_utf8_lossy(&bytes).replace('\u{feff}', ""),
         Err(error) => return fail(&format!("cannot read {}: {error}", file.display())),
     };
-    let submissions = submissions(&text);
+    let submissions = parse_submissions(&text);
     if submissions.is_empty() {
         return fail(&format!("{} has no link with exercise= in it", file.display()));
     }
@@ -26,16 +26,16 @@ pub fn grade(file: &Path, assigned: &[u8]) -> ExitCode {
         some => some.iter().copied().collect(),
     };
 
-    let mut class = Class::default();
+    let mut class = Gradebook::default();
     submissions.iter().for_each(|submission| class.add(submission));
-    let printed = print(text_line(&class.report(&assigned)));
+    let printed = write_output(text_output(&class.report(&assigned)));
     let is_complete = class.students.iter().all(|(_, solved)| assigned.is_subset(solved));
     if is_complete { printed } else { ExitCode::FAILURE }
 }
 
 /// Reads the number of an exercise.
-pub fn parse_number(text: &str) -> Result<u8, String> {
-    let number = text.parse().ok().filter(|number| Exercise::numbered(*number).is_ok());
+pub fn parse_exercise_number(text: &str) -> Result<u8, String> {
+    let number = text.parse().ok().filter(|number| Exercise::by_number(*number).is_ok());
     number.ok_or(format!("it takes 1 to {}", EXERCISES.len()))
 }
 
@@ -46,36 +46,39 @@ fn fail(why: &str) -> ExitCode {
 
 /// The results so far.
 #[derive(Default)]
-struct Class {
+struct Gradebook {
     /// Each name with the exercises that are solved, in the order of the file.
     students: Vec<(String, BTreeSet<u8>)>,
     /// A line about each link that does not count.
-    refusals: Vec<String>,
+    rejections: Vec<String>,
     /// A class hands in the same links many times, and some take a long search.
-    known: BTreeMap<String, Grade>,
+    grade_cache: BTreeMap<String, Grade>,
 }
 
-impl Class {
+impl Gradebook {
     fn add(&mut self, submission: &Submission) {
-        let name = if submission.student.is_empty() { NAMELESS } else { &submission.student };
+        let name =
+            if submission.student.is_empty() { UNNAMED_STUDENT } else { &submission.student };
         let known = self.students.iter().position(|(other, _)| other == name);
         let row = known.unwrap_or_else(|| {
             self.students.push((name.into(), BTreeSet::new()));
             self.students.len() - 1
         });
-        match self.judge(submission) {
+        match self.evaluate(submission) {
             Ok(exercise) => self.students[row].1.extend([exercise]),
-            Err(why) => self.refusals.push(format!("line {} ({name}): {why}", submission.line)),
+            Err(why) => self.rejections.push(format!("line {} ({name}): {why}", submission.line)),
         }
     }
 
     /// The exercise that a link solves, or why it solves none.
-    fn judge(&mut self, submission: &Submission) -> Result<u8, String> {
+    fn evaluate(&mut self, submission: &Submission) -> Result<u8, String> {
         let answer = submission.answer.clone()?;
         let (number, link) = (answer.view.exercise, answer.print());
-        let exercise = Exercise::numbered(number)?;
-        let grade =
-            self.known.entry(link).or_insert_with(|| Grading::new(exercise, &answer).finish());
+        let exercise = Exercise::by_number(number)?;
+        let grade = self
+            .grade_cache
+            .entry(link)
+            .or_insert_with(|| Grading::new(exercise, &answer).finish());
         match grade.is_solved {
             true => Ok(number),
             false => Err(format!("exercise {number}: {} {}", grade.title, grade.reason)),
@@ -86,7 +89,7 @@ impl Class {
         let row = |(name, solved): &(String, BTreeSet<u8>)| {
             let (solved, missing) = (assigned & solved, assigned - solved);
             let score = format!("{} of {}", solved.len(), assigned.len());
-            [name.clone(), score, ranges(&solved), ranges(&missing)]
+            [name.clone(), score, format_ranges(&solved), format_ranges(&missing)]
         };
         let head = ["name", "score", "solved", "missing"].map(String::from);
         let rows: Vec<[String; 4]> =
@@ -96,14 +99,14 @@ impl Class {
         let table = rows.iter().map(|[name, score, solved, missing]| {
             format!("{name:names$}  {score:scores$}  {solved:lists$}  {missing}")
         });
-        let lines = table.chain([String::new()]).chain(self.refusals.iter().cloned());
+        let lines = table.chain([String::new()]).chain(self.rejections.iter().cloned());
         // Students wrote this text, and it goes to a terminal.
-        lines.map(|line| plain(&line).replace(char::is_control, " ") + "\n").collect()
+        lines.map(|line| replace_nbsp(&line).replace(char::is_control, " ") + "\n").collect()
     }
 }
 
 /// Numbers with their runs shortened: "1-3,7".
-fn ranges(numbers: &BTreeSet<u8>) -> String {
+fn format_ranges(numbers: &BTreeSet<u8>) -> String {
     let numbers: Vec<u8> = numbers.iter().copied().collect();
     let range = |run: &[u8]| match run {
         [first, .., last] => format!("{first}-{last}"),

@@ -19,19 +19,19 @@ use locksim_analysis::Run;
 use locksim_check::query::CheckQuery;
 use locksim_model::limits::{DataLoss, Limit, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
-use locksim_model::{FaultKind, Frequency, Property};
+use locksim_model::{FaultKind, Property, SearchTier};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
 use locksim_params::{Keyword, Query, ResolvedQuery};
 use locksim_view::diagram;
-use locksim_view::diagram::{Picture, Place, Scene, Theme, export, file};
-use locksim_view::text::library::why_refused;
-use locksim_view::text::limits::{ASSUMPTIONS, caveats, rows};
-use locksim_view::text::search::{SearchSummary, answer_word, bounds_in_words, runs};
-use locksim_view::text::{exact, log_text, property_clause, sentence};
+use locksim_view::diagram::{Diagram, Placement, Scene, Theme, export, svg_file};
+use locksim_view::text::library::validation_error;
+use locksim_view::text::limits::{ASSUMPTIONS, caveats, limit_rows};
+use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, format_run_count};
+use locksim_view::text::{format_exact, log_text, property_clause, run_summary};
 use serde_json::json;
 
 /// A search shows its progress once it has taken this long.
-const PATIENCE: Duration = Duration::from_millis(300);
+const PROGRESS_DELAY: Duration = Duration::from_millis(300);
 
 const EXAMPLES: &str = "\
 Examples:
@@ -50,7 +50,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Run {
         #[command(flatten)]
-        link: Link,
+        url: UrlArg,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: RunFormat,
@@ -59,7 +59,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Check {
         /// An address of the page "Check my lock", or only its query.
-        #[arg(value_name = "LINK", value_parser = check::parse_link)]
+        #[arg(value_name = "LINK", value_parser = check::parse_url)]
         query: Box<CheckQuery>,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
@@ -69,7 +69,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Limits {
         #[command(flatten)]
-        link: Link,
+        url: UrlArg,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
@@ -79,16 +79,16 @@ enum Command {
         /// A text or CSV file with links. A name stands before its links, or above them.
         file: PathBuf,
         /// The numbers of the exercises that count, with commas between. The default is all.
-        #[arg(long, value_delimiter = ',', value_parser = grade::parse_number)]
+        #[arg(long, value_delimiter = ',', value_parser = grade::parse_exercise_number)]
         exercises: Vec<u8>,
     },
     /// Add faults to a run, and find the smallest run that goes wrong.
     #[command(after_help = EXAMPLES)]
     Search {
         #[command(flatten)]
-        link: Link,
+        url: UrlArg,
         /// What to look for. The default is lost-update, or duplicate for a scheduled job.
-        #[arg(long, value_parser = violations())]
+        #[arg(long, value_parser = property_parser())]
         bad: Option<Property>,
         /// How many faults to add at most, from 0 to 4.
         #[arg(long, value_parser = parse_max_faults, default_value_t = Bounds::default().max_faults)]
@@ -96,7 +96,7 @@ enum Command {
         #[arg(long, help = kinds_help(), value_parser = |text: &str| parse_kinds(text, ','))]
         kinds: Option<FaultKinds>,
         /// How many states to visit at most. After that, the answer is incomplete.
-        #[arg(long, default_value_t = Search::BUDGET)]
+        #[arg(long, default_value_t = Search::DEFAULT_BUDGET)]
         budget: u64,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
@@ -105,9 +105,9 @@ enum Command {
 }
 
 #[derive(Args)]
-struct Link {
+struct UrlArg {
     /// An address of the page, or only its query. The default is the page's first run.
-    #[arg(value_name = "LINK", value_parser = parse_link, default_value = "", hide_default_value = true)]
+    #[arg(value_name = "LINK", value_parser = parse_url, default_value = "", hide_default_value = true)]
     query: ResolvedQuery,
 }
 
@@ -131,15 +131,15 @@ enum Format {
 /// The help for `--kinds`, from the table of faults.
 fn kinds_help() -> String {
     let words = |frequency| {
-        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().frequency == frequency);
-        kinds.map(|kind| kind.word()).collect::<Vec<&str>>().join(",")
+        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().search_tier == frequency);
+        kinds.map(|kind| kind.keyword()).collect::<Vec<&str>>().join(",")
     };
     format!(
         "Which faults to add, or none. The default is {}. For missed, stuck and stepdown it has {} \
              too. There are also {}",
-        words(Frequency::Common),
-        words(Frequency::AgainstProgress),
-        words(Frequency::Rare)
+        words(SearchTier::Common),
+        words(SearchTier::Liveness),
+        words(SearchTier::Rare)
     )
 }
 
@@ -147,19 +147,19 @@ fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
         Command::Check { query, format } => return check::check(&query, format),
-        Command::Run { link, format } => run(&link.query, format),
-        Command::Limits { link, format } => text_line(&limits(&link.query, format)),
-        Command::Search { link, bad, faults, kinds, budget, format } => {
-            let bad = bad.unwrap_or(Property::worst(link.query.run().setup().workload.kind()));
+        Command::Run { url, format } => run(&url.query, format),
+        Command::Limits { url, format } => text_output(&limits(&url.query, format)),
+        Command::Search { url, bad, faults, kinds, budget, format } => {
+            let bad = bad.unwrap_or(Property::worst_for(url.query.run().setup().workload.kind()));
             let kinds = kinds.unwrap_or(FaultKinds::default_for(bad));
             let bounds = Bounds { property: bad, max_faults: faults, kinds };
-            text_line(&search(&link.query, bounds, budget, format))
+            text_output(&search(&url.query, bounds, budget, format))
         }
     };
-    print(output)
+    write_output(output)
 }
 
-fn print(output: Output) -> ExitCode {
+fn write_output(output: Output) -> ExitCode {
     match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
         // A reader such as `head` closes the pipe when it has seen enough.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
@@ -171,7 +171,7 @@ fn print(output: Output) -> ExitCode {
 }
 
 /// The query of a link, which can be a whole address.
-fn query_of(link: &str) -> &str {
+fn extract_query(link: &str) -> &str {
     let link = link.trim().split('#').next().unwrap_or_default();
     match link.split_once('?') {
         Some((page, query)) if !page.contains('=') => query,
@@ -181,21 +181,21 @@ fn query_of(link: &str) -> &str {
 }
 
 /// Reads the link of a run. The error names every mistake.
-fn parse_link(link: &str) -> Result<ResolvedQuery, String> {
-    let (query, notices) = Query::parse(query_of(link));
-    if let Some(rule) = why_refused(query.run()) {
+fn parse_url(link: &str) -> Result<ResolvedQuery, String> {
+    let (query, notices) = Query::parse(extract_query(link));
+    if let Some(rule) = validation_error(query.run()) {
         eprintln!("notice: {rule}");
     }
-    let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_mistake());
+    let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_error());
     others.iter().for_each(|notice| eprintln!("notice: {notice}"));
-    let mistakes: Vec<String> = mistakes.iter().map(|notice| notice.mistake()).collect();
+    let mistakes: Vec<String> = mistakes.iter().map(|notice| notice.message()).collect();
     if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
 
-fn violations() -> impl TypedValueParser<Value = Property> {
+fn property_parser() -> impl TypedValueParser<Value = Property> {
     let values = Property::SEARCHABLE
         .iter()
-        .map(|bad| PossibleValue::new(bad.word()).help(property_clause(*bad)));
+        .map(|bad| PossibleValue::new(bad.keyword()).help(property_clause(*bad)));
     PossibleValuesParser::new(values).try_map(|word| parse_property(&word))
 }
 
@@ -203,44 +203,47 @@ fn violations() -> impl TypedValueParser<Value = Property> {
 type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 
 fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
-    let scene = Scene::of(query, Place::Page);
+    let scene = Scene::of(query, Placement::Page);
     let Scene { run, verdict, .. } = &scene;
-    let picture = || diagram::plain(&scene, query.view.quiz);
+    let picture = || diagram::titled_diagram(&scene, query.view.quiz);
     match format {
         RunFormat::Text => {
-            let (sentence, log) = (sentence(run), log_text(run));
-            text_line(&plain(&format!("{sentence}\n{} {}\n\n{log}", verdict.title, verdict.reason)))
+            let (sentence, log) = (run_summary(run), log_text(run));
+            text_output(&replace_nbsp(&format!(
+                "{sentence}\n{} {}\n\n{log}",
+                verdict.title, verdict.reason
+            )))
         }
-        RunFormat::Json => text_line(&export::json(&Run::of(query.run()), &query.print())),
-        RunFormat::Svg => text_line(&file(&picture(), Theme::Light)),
+        RunFormat::Json => text_output(&export::json(&Run::of(query.run()), &query.print())),
+        RunFormat::Svg => text_output(&svg_file(&picture(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
             Err("a terminal cannot show this format. Add `> FILE`.".into())
         }
-        RunFormat::Png => Ok(pixels(&picture(), 2).encode_png()?),
+        RunFormat::Png => Ok(rasterize(&picture(), 2).encode_png()?),
         RunFormat::Gif => {
-            let frames = diagram::frames(&scene);
+            let frames = diagram::animation_frames(&scene);
             let (first, _) = frames.first().ok_or("the story is empty")?;
             let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
             for (frame, milliseconds) in &frames {
-                gif.add(pixels(frame, 1).data(), *milliseconds)?;
+                gif.add_frame(rasterize(frame, 1).data(), *milliseconds)?;
             }
             Ok(gif.finish()?)
         }
     }
 }
 
-fn pixels(picture: &Picture, scale: u32) -> resvg::tiny_skia::Pixmap {
+fn rasterize(picture: &Diagram, scale: u32) -> resvg::tiny_skia::Pixmap {
     let size = (picture.width as u32 * scale, picture.height as u32 * scale);
-    export::pixels(&file(picture, Theme::Light), size)
+    export::rasterize(&svg_file(picture, Theme::Light), size)
 }
 
 /// A text with one line break at its end.
-fn text_line(text: &str) -> Output {
+fn text_output(text: &str) -> Output {
     Ok([text.trim_end(), "\n"].concat().into())
 }
 
 /// The page's no-break spaces would defeat `grep`.
-fn plain(text: &str) -> String {
+fn replace_nbsp(text: &str) -> String {
     text.replace('\u{a0}', " ")
 }
 
@@ -250,25 +253,25 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
     let link = |witness| query.run().query_for(&witness);
     match format {
         Format::Text => {
-            let mut text = format!("Lease: {}\n", exact(limits.lease));
-            for row in rows(&limits, lock) {
+            let mut text = format!("Lease: {}\n", format_exact(limits.lease));
+            for row in limit_rows(&limits, lock) {
                 text += &format!("  {:<42}{}\n", row.question, row.answer);
                 text.extend(
                     row.witness.and_then(link).map(|link| format!("    locksim run '{link}'\n")),
                 );
             }
             let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(lock)).collect();
-            plain(&format!("{text}\n{}", notes.join(" ")))
+            replace_nbsp(&format!("{text}\n{}", notes.join(" ")))
         }
         Format::Json => {
             let limit = |Limit { duration, witness }| match duration {
                 Ok(length) => json!({ "us": length, "witness": link(witness) }),
                 Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
             };
-            let (loss, OutageLimit { form, limit: worst }) = (limits.loss, limits.worst_outage());
-            let forms = limits.outages.iter().map(|it| (it.form.word(), limit(it.limit)));
+            let (loss, OutageLimit { mode, limit: worst }) = (limits.loss, limits.worst_outage());
+            let forms = limits.outages.iter().map(|it| (it.mode.keyword(), limit(it.limit)));
             let mut outage = limit(worst);
-            outage["form"] = form.word().into();
+            outage["form"] = mode.keyword().into();
             outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
@@ -285,30 +288,31 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
 fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) -> String {
     let run = query.run();
     let start = Instant::now();
-    let found = finish_with_progress(Search::within(run.search_space(bounds)).with_budget(budget));
+    let found =
+        finish_with_progress(Search::from_space(run.search_space(bounds)).with_budget(budget));
     let counterexample = found.counterexample.and_then(|setup| run.query_for(&setup));
     match format {
         Format::Text => {
             let summary = SearchSummary::new(run, bounds, &found);
             let last =
                 counterexample.map_or(summary.bounds, |query| format!("locksim run '{query}'"));
-            plain(&format!(
+            replace_nbsp(&format!(
                 "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
-                summary.asked,
+                summary.settings,
                 property_clause(bounds.property),
-                answer_word(summary.answer),
-                summary.words
+                answer_label(summary.answer),
+                summary.description
             ))
         }
         Format::Json => {
             let json = json!({
                 "query": query.print(),
-                "bad": bounds.property.word(),
-                "answer": answer_word(found.answer()).to_lowercase(),
+                "bad": bounds.property.keyword(),
+                "answer": answer_label(found.answer()).to_lowercase(),
                 "runs": found.runs,
                 "states": found.states,
                 "seconds": start.elapsed().as_secs_f64(),
-                "bounds": bounds_in_words(run, bounds),
+                "bounds": describe_bounds(run, bounds),
                 "counterexample": counterexample,
             });
             format!("{json:#}")
@@ -320,13 +324,13 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
 fn finish_with_progress(mut search: Search) -> SearchResult {
     let spinner = ProgressBar::new_spinner();
     while search.advance(100_000) {
-        if spinner.elapsed() > PATIENCE {
+        if spinner.elapsed() > PROGRESS_DELAY {
             let now = search.progress();
-            let percent = now.part * 100.0;
+            let percent = now.fraction * 100.0;
             spinner.set_message(format!(
                 "Fault {}: {percent:.0} %, {}",
                 now.faults,
-                runs(now.runs)
+                format_run_count(now.runs)
             ));
         }
     }

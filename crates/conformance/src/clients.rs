@@ -8,17 +8,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use locksim_model::{
-    ClientId, Duration, EventKind, Fault, GaveUp, Setup, Skip, Start, Time, Trace, WorkloadKind,
+    AbortReason, ClientId, Duration, EventKind, Fault, Setup, SkipReason, Start, Time, Trace,
+    WorkloadKind,
 };
-use locksim_params::library::Message;
+use locksim_params::library::LogMessage;
 use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
 
 /// How many of the model's runs a real one is compared with, where chance plays a part.
-pub const SEEDS: u32 = 200;
+pub const SEED_COUNT: u32 = 200;
 
 /// How often each case is run.
-pub const REPEAT: usize = 3;
+pub const RUNS_PER_CASE: usize = 3;
 
 /// How far a real time may lie outside the model's times. It was fixed before the first run.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
@@ -38,13 +39,16 @@ pub struct Case {
     pub query: String,
     /// The name by which the library's program knows what to do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub usage: Option<String>,
+    #[serde(rename = "usage")]
+    pub variant_name: Option<String>,
     /// What starts the fault in a real run. `None`: its time in the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub moment: Option<Moment>,
+    #[serde(rename = "moment")]
+    pub renewal_phase: Option<RenewalPhase>,
     /// What the real runs have beyond the link.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub variant: Option<Variant>,
+    #[serde(rename = "variant")]
+    pub condition: Option<SpecialCondition>,
     /// For how many seconds the clients are watched.
     pub seconds: u64,
     /// Why runs differ from the model. A person writes this after looking into them.
@@ -62,21 +66,21 @@ impl Case {
     }
 
     /// Whether it has been carried out often enough with the program of this hash.
-    pub fn is_run_with(&self, hash: &str) -> bool {
+    pub fn has_enough_runs(&self, hash: &str) -> bool {
         let counts = |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
-        self.runs.iter().filter(counts).count() >= REPEAT
+        self.runs.iter().filter(counts).count() >= RUNS_PER_CASE
     }
 
     /// The first line of its runs that has a message, from that message on.
-    pub fn line_with(&self, message: &Message) -> Option<&str> {
+    pub fn find_log_line(&self, message: &LogMessage) -> Option<&str> {
         let mut lines = self.runs.iter().flat_map(|run| &run.messages);
         lines.find(|line| line.starts_with(message.text)).map(String::as_str)
     }
 
     /// Whether the harness does the same in both.
-    pub fn is_same(&self, other: &Case) -> bool {
-        (&self.query, &self.usage, self.moment, self.variant)
-            == (&other.query, &other.usage, other.moment, other.variant)
+    pub fn has_same_inputs(&self, other: &Case) -> bool {
+        (&self.query, &self.variant_name, self.renewal_phase, self.condition)
+            == (&other.query, &other.variant_name, other.renewal_phase, other.condition)
     }
 }
 
@@ -85,7 +89,7 @@ impl Case {
 /// # Errors
 ///
 /// Those of `serde_json`.
-pub fn print(record: &[Case]) -> serde_json::Result<String> {
+pub fn to_json(record: &[Case]) -> serde_json::Result<String> {
     let mut cases = Vec::new();
     for case in record {
         let head = serde_json::to_string(&Case { runs: Vec::new(), ..case.clone() })?;
@@ -99,7 +103,7 @@ pub fn print(record: &[Case]) -> serde_json::Result<String> {
 /// comes at the worst moment even if the model is wrong about the library's timer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Moment {
+pub enum RenewalPhase {
     /// The renewal is due, and does not get out.
     Due,
     /// It has got out, and is not answered yet.
@@ -108,17 +112,17 @@ pub enum Moment {
     Done,
 }
 
-impl Moment {
+impl RenewalPhase {
     /// How long after the renewal's first request it is.
     pub fn delay(self) -> Duration {
-        Duration::from_millis(if self == Moment::Done { 400 } else { 0 })
+        Duration::from_millis(if self == RenewalPhase::Done { 400 } else { 0 })
     }
 }
 
 /// A circumstance that a link cannot express.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Variant {
+pub enum SpecialCondition {
     /// The work is one long query on the connection that holds the lock.
     LongQuery,
     /// Another transaction occupies the pooled connection on which the lock was taken.
@@ -126,13 +130,15 @@ pub enum Variant {
     /// The cut is made in the kernel, as soon as A has the lock, so no keepalive probe is answered.
     DeadHost,
     /// A fault hits only the process that holds the lock, and not its child that does the work.
-    Orphan,
+    #[serde(rename = "orphan")]
+    OrphanedWorker,
     /// The client's configuration names the replica, which is 0.3 s behind.
     KnownReplica,
     /// The same, but replication hangs.
     HangingReplica,
     /// The same, but the replica has lost its connection.
-    LostReplica,
+    #[serde(rename = "lost-replica")]
+    DisconnectedReplica,
 }
 
 /// One real run.
@@ -141,15 +147,17 @@ pub struct Measurement {
     /// The day, as in 2026-11-30.
     pub date: String,
     /// Server and client, with their versions.
-    pub programs: String,
-    /// The [hash](super::sources::Sources::hash) of the client's program. The oldest runs have none.
+    #[serde(rename = "programs")]
+    pub versions: String,
+    /// The [hash](super::sources::ClientSources::hash) of the client's program. The oldest runs have none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hash: Option<String>,
     /// For each message of the library's entry that a client printed: the line, from that message on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<String>,
     /// The longest time for which the machine stood still, in milliseconds.
-    pub stall: u64,
+    #[serde(rename = "stall")]
+    pub max_stall_ms: u64,
     /// What the clients did, or why the run could not be carried out.
     pub timeline: Result<Timeline, String>,
 }
@@ -157,7 +165,7 @@ pub struct Measurement {
 /// What a client can be seen to do.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Action {
+pub enum ClientAction {
     /// It leaves out a scheduled job.
     Skips,
     /// It gets the lock.
@@ -169,38 +177,41 @@ pub enum Action {
     /// Its write is accepted, though another client has got the lock since it did.
     WritesLate,
     /// Its write fails.
-    IsRefused,
+    #[serde(rename = "is-refused")]
+    WriteRejected,
     /// It stops leading, or stops its work.
-    Quits,
+    #[serde(rename = "quits")]
+    Stops,
     /// It stops waiting for the lock.
-    GivesUp,
+    #[serde(rename = "gives-up")]
+    StopsWaiting,
 }
 
-impl fmt::Display for Action {
+impl fmt::Display for ClientAction {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(match self {
-            Action::Skips => "skips the job",
-            Action::Acquires => "gets the lock",
-            Action::LeadsAgain => "leads again",
-            Action::Writes => "writes",
-            Action::WritesLate => "last writes as the old holder",
-            Action::IsRefused => "cannot write",
-            Action::Quits => "stops",
-            Action::GivesUp => "stops waiting",
+            ClientAction::Skips => "skips the job",
+            ClientAction::Acquires => "gets the lock",
+            ClientAction::LeadsAgain => "leads again",
+            ClientAction::Writes => "writes",
+            ClientAction::WritesLate => "last writes as the old holder",
+            ClientAction::WriteRejected => "cannot write",
+            ClientAction::Stops => "stops",
+            ClientAction::StopsWaiting => "stops waiting",
         })
     }
 }
 
 /// A client's letter, and what it does.
-pub type Milestone = (char, Action);
+pub type Milestone = (char, ClientAction);
 
 /// So many writes of a leader can fall on either side of a takeover by chance.
-const FEW_WRITES: u32 = 3;
+const MAX_RACING_WRITES: u32 = 3;
 
 /// When each client first did each action, up to the end of its first turn, in milliseconds. Of late
 /// writes, the last one counts. A skip has the time of its timer.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Timeline(BTreeMap<char, BTreeMap<Action, u64>>);
+pub struct Timeline(BTreeMap<char, BTreeMap<ClientAction, u64>>);
 
 impl Timeline {
     /// Sums up a log that is in order of time. This serves real runs and the model's alike.
@@ -210,21 +221,22 @@ impl Timeline {
         for (at, (client, action)) in log {
             let (times, turn) =
                 (timeline.0.entry(client).or_default(), turns.entry(client).or_insert(0));
-            if action == Action::Acquires {
+            if action == ClientAction::Acquires {
                 (holder, *turn) = (Some(client), *turn + 1);
             }
             let action = match (action, *turn) {
-                (Action::Acquires, 2) if leads => Action::LeadsAgain,
-                (_, 2..) | (Action::Skips, 1) => continue,
-                (Action::Writes, _) if holder != Some(client) => {
+                (ClientAction::Acquires, 2) if leads => ClientAction::LeadsAgain,
+                (_, 2..) | (ClientAction::Skips, 1) => continue,
+                (ClientAction::Writes, _) if holder != Some(client) => {
                     late_writes += 1;
                     times.extend(
-                        (!leads || late_writes > FEW_WRITES).then_some((Action::WritesLate, at)),
+                        (!leads || late_writes > MAX_RACING_WRITES)
+                            .then_some((ClientAction::WritesLate, at)),
                     );
                     continue;
                 }
                 // A leader's first write would only tell how long its program takes to warm up.
-                (Action::Writes, _) if leads => continue,
+                (ClientAction::Writes, _) if leads => continue,
                 (action, _) => action,
             };
             times.entry(action).or_insert(at);
@@ -233,33 +245,40 @@ impl Timeline {
     }
 
     /// The model's run, begun `shift` later. That moves it against the ticks of the service.
-    fn of_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
+    fn from_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
         let later = |_, fault: Fault| match fault.start {
-            Start::At(at) => Some(fault.starting(Start::At(at + shift))),
+            Start::At(at) => Some(fault.with_start(Start::At(at + shift))),
             Start::After { .. } => Some(fault),
         };
         let faults = setup.faults.filter_map(later);
-        let events = Trace::of(setup.delayed(shift).with_faults(faults)).events;
-        let mut due = [Time::ZERO; ClientId::MOST];
+        let events = Trace::of(setup.with_start_delay(shift).with_faults(faults)).events;
+        let mut due = [Time::ZERO; ClientId::MAX];
         let log = events.into_iter().filter_map(|event| {
             let mut at = event.at;
             let (client, action) = match event.kind {
-                EventKind::Due { .. } => {
+                EventKind::JobDue { .. } => {
                     due[event.client()?.index()] = at;
                     return None;
                 }
-                EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
+                EventKind::JobSkipped {
+                    reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+                    ..
+                } => {
                     at = due[event.client()?.index()];
-                    (event.client()?, Action::Skips)
+                    (event.client()?, ClientAction::Skips)
                 }
-                EventKind::Acquired { .. } => (event.client()?, Action::Acquires),
-                EventKind::WriteAccepted { write, .. } => (write.client, Action::Writes),
-                EventKind::WriteRejected { write, .. } => (write.client, Action::IsRefused),
-                EventKind::GaveUp { why: GaveUp::OutOfTries } => (event.client()?, Action::GivesUp),
+                EventKind::Acquired { .. } => (event.client()?, ClientAction::Acquires),
+                EventKind::WriteAccepted { write, .. } => (write.client, ClientAction::Writes),
+                EventKind::WriteRejected { write, .. } => {
+                    (write.client, ClientAction::WriteRejected)
+                }
+                EventKind::Aborted { reason: AbortReason::AttemptsExhausted } => {
+                    (event.client()?, ClientAction::StopsWaiting)
+                }
                 // Libraries report the lost session of a waiter much later, or never.
-                EventKind::GaveUp { why: GaveUp::SessionEnded } => return None,
-                EventKind::GaveUp { .. } | EventKind::Stopped { .. } => {
-                    (event.client()?, Action::Quits)
+                EventKind::Aborted { reason: AbortReason::SessionEnded } => return None,
+                EventKind::Aborted { .. } | EventKind::ShutDown { .. } => {
+                    (event.client()?, ClientAction::Stops)
                 }
                 _ => return None,
             };
@@ -269,19 +288,22 @@ impl Timeline {
     }
 
     /// Whether A had the lock until its write, or until the end if it leads.
-    pub fn is_kept(&self) -> bool {
-        let (next, done) = (self.time(('B', Action::Acquires)), self.time(('A', Action::Writes)));
-        self.time(('A', Action::Quits)).is_none()
+    pub fn holder_kept_lock(&self) -> bool {
+        let (next, done) = (
+            self.time_of(('B', ClientAction::Acquires)),
+            self.time_of(('A', ClientAction::Writes)),
+        );
+        self.time_of(('A', ClientAction::Stops)).is_none()
             && next.is_none_or(|next| done.is_some_and(|it| it <= next))
     }
 
     /// When the last thing happened, in milliseconds.
-    pub fn end(&self) -> Option<u64> {
+    pub fn end_time(&self) -> Option<u64> {
         self.0.values().flat_map(BTreeMap::values).copied().max()
     }
 
     /// When this happened, in milliseconds.
-    pub fn time(&self, (client, action): Milestone) -> Option<u64> {
+    pub fn time_of(&self, (client, action): Milestone) -> Option<u64> {
         self.0.get(&client)?.get(&action).copied()
     }
 
@@ -302,14 +324,14 @@ pub struct Prediction {
 impl Prediction {
     /// Runs the first `seconds` of a setup, with every seed.
     pub fn of(setup: &Setup, seconds: u64) -> Prediction {
-        Prediction::sample(setup, seconds, SEEDS)
+        Prediction::sample(setup, seconds, SEED_COUNT)
     }
 
     /// Nobody knows where a real server is in its round of ticks, so the runs begin all over it.
     /// In half of them the library is as lucky as it can be.
     pub(super) fn sample(setup: &Setup, seconds: u64, seeds: u32) -> Prediction {
         const PHASES: u32 = 8;
-        let cycle = setup.profile().cycle;
+        let cycle = setup.profile().scan_period;
         let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
             let client_rules = if (seed / PHASES).is_multiple_of(2) {
                 setup.client_rules
@@ -317,7 +339,7 @@ impl Prediction {
                 setup.client_rules.best_case()
             };
             let shift = cycle * (seed % PHASES).into() / PHASES.into();
-            Timeline::of_model(Setup { seed, client_rules, ..*setup }, shift, seconds)
+            Timeline::from_model(Setup { seed, client_rules, ..*setup }, shift, seconds)
         });
         // The model takes the latest timer, and a real one can be on time.
         let lateness =
@@ -337,8 +359,12 @@ impl Prediction {
     }
 
     /// When something happens in the model, in words. `range` writes the earliest and the latest time.
-    pub fn times(&self, milestone: Milestone, range: impl Fn(u64, u64) -> String) -> String {
-        let times = || self.timelines.iter().filter_map(|it| it.time(milestone));
+    pub fn describe_times(
+        &self,
+        milestone: Milestone,
+        range: impl Fn(u64, u64) -> String,
+    ) -> String {
+        let times = || self.timelines.iter().filter_map(|it| it.time_of(milestone));
         match times().min().zip(times().max()) {
             None => "no".into(),
             Some((least, most)) if times().count() == self.timelines.len() => range(least, most),
@@ -348,14 +374,14 @@ impl Prediction {
 
     /// A line for each thing that happens in a real run or in the model, with the times of both in
     /// milliseconds.
-    pub fn table(&self, run: &Measurement) -> Vec<String> {
+    pub fn comparison_lines(&self, run: &Measurement) -> Vec<String> {
         let real = match &run.timeline {
             Ok(real) => real,
             Err(why) => return vec![format!("failed: {why}")],
         };
         let line = |milestone @ (client, action)| {
-            let real = real.time(milestone).map_or("no".into(), |it| it.to_string());
-            let model = self.times(milestone, |least, most| format!("{least} to {most}"));
+            let real = real.time_of(milestone).map_or("no".into(), |it| it.to_string());
+            let model = self.describe_times(milestone, |least, most| format!("{least} to {most}"));
             format!("{client} {action}: real {real}, model {model}")
         };
         self.milestones([real]).into_iter().map(line).collect()
@@ -370,7 +396,7 @@ impl Prediction {
         let slack = self.tolerance.as_millis();
         let is_in_time = |milestone| {
             let times =
-                || alike.iter().filter_map(|it| it.time(milestone).zip(real.time(milestone)));
+                || alike.iter().filter_map(|it| it.time_of(milestone).zip(real.time_of(milestone)));
             times().any(|(model, real)| model <= real + slack)
                 && times().any(|(model, real)| real <= model + slack)
         };

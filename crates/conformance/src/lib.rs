@@ -8,25 +8,27 @@ pub mod sources;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use locksim_model::{Policy, ServiceKind};
+use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Scenario};
 use serde::{Deserialize, Serialize};
 
 /// All results of a comparison.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Results {
+pub struct MatrixResults {
     /// The day, as in 2026-11-30.
     pub date: String,
     /// Why runs differed. A person writes this after looking into them.
     pub explanation: String,
     /// All attempts before this one, the oldest first.
-    pub earlier: Vec<MatrixAttempt>,
+    #[serde(rename = "earlier")]
+    pub earlier_attempts: Vec<MatrixAttempt>,
     /// The release of each service, by the service's word in links.
     pub versions: BTreeMap<String, String>,
     /// The cells of the table.
     pub cells: Vec<CellResult>,
     /// The finer points.
-    pub points: Vec<ClaimResult>,
+    #[serde(rename = "points")]
+    pub claims: Vec<ClaimResult>,
 }
 
 /// The result of the runs of a cell.
@@ -51,43 +53,50 @@ pub struct CellResult {
     /// Every run, in the order in which they ended.
     pub runs: Vec<RunResult>,
     /// Lengths, in milliseconds.
-    pub lengths: Vec<LengthResult>,
+    #[serde(rename = "lengths")]
+    pub durations: Vec<DurationResult>,
 }
 
 impl CellResult {
     /// The service, scenario and policy of the cell; none if this version does not know their
     /// words.
-    pub fn place(&self) -> Option<(ServiceKind, Scenario, Policy)> {
+    pub fn coordinates(&self) -> Option<(ServiceKind, Scenario, StorageCheckKind)> {
         Some((
-            ServiceKind::from_word(&self.service)?,
-            Scenario::from_word(&self.scenario)?,
-            Policy::from_word(&self.storage)?,
+            ServiceKind::from_keyword(&self.service)?,
+            Scenario::from_keyword(&self.scenario)?,
+            StorageCheckKind::from_keyword(&self.storage)?,
         ))
     }
 }
 
 /// A length in all runs of a cell, in milliseconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct LengthResult {
+pub struct DurationResult {
     /// What takes this long, such as “A holds the lock”.
-    pub what: String,
+    #[serde(rename = "what")]
+    pub label: String,
     /// The length in the model.
     pub model: u64,
     /// The shortest in the real runs.
-    pub least: u64,
+    #[serde(rename = "least")]
+    pub min: u64,
     /// The longest in the real runs.
-    pub most: u64,
+    #[serde(rename = "most")]
+    pub max: u64,
     /// The shortest that agrees.
-    pub from: u64,
+    #[serde(rename = "from")]
+    pub min_allowed: u64,
     /// The longest that agrees.
-    pub to: u64,
+    #[serde(rename = "to")]
+    pub max_allowed: u64,
 }
 
 /// Something that differed from the model in a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Difference {
     /// What differed.
-    pub what: String,
+    #[serde(rename = "what")]
+    pub label: String,
     /// How it is in the model.
     pub model: String,
     /// How it was in the real runs.
@@ -111,7 +120,7 @@ pub struct ClaimResult {
 
 impl fmt::Display for Difference {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "{}: {} in the model, really {}", self.what, self.model, self.real)
+        write!(out, "{}: {} in the model, really {}", self.label, self.model, self.real)
     }
 }
 
@@ -128,7 +137,7 @@ pub struct RunResult {
 
 impl RunResult {
     /// All differences in a line, if there are any.
-    pub fn complaint(&self) -> Option<String> {
+    pub fn describe_differences(&self) -> Option<String> {
         let all: Vec<String> =
             self.outcome.iter().chain(&self.timing).map(Difference::to_string).collect();
         (!all.is_empty()).then(|| all.join("; "))
@@ -165,30 +174,33 @@ pub struct MatrixAttempt {
     /// How many runs agreed.
     pub tally: Tally,
     /// The link of each run or point that differed, and how it did.
-    pub complaints: Vec<(String, String)>,
+    #[serde(rename = "complaints")]
+    pub mismatches: Vec<(String, String)>,
     /// Why they differed.
     pub explanation: String,
 }
 
-impl Results {
+impl MatrixResults {
     /// The summary of this attempt.
-    pub fn attempt(&self) -> MatrixAttempt {
+    pub fn latest_attempt(&self) -> MatrixAttempt {
         let runs = self.cells.iter().flat_map(|cell| {
-            cell.runs.iter().filter_map(|run| Some((cell.query.clone(), run.complaint()?)))
+            cell.runs
+                .iter()
+                .filter_map(|run| Some((cell.query.clone(), run.describe_differences()?)))
         });
-        let points = self.points.iter().filter(|point| !point.agreed);
+        let points = self.claims.iter().filter(|point| !point.agreed);
         let points =
             points.map(|it| (it.query.clone(), format!("{} Measured: {}", it.claim, it.measured)));
         MatrixAttempt {
             date: self.date.clone(),
             tally: Tally::of(&self.cells),
-            complaints: runs.chain(points).collect(),
+            mismatches: runs.chain(points).collect(),
             explanation: self.explanation.clone(),
         }
     }
 
     /// All attempts, with this one as the last.
     pub fn attempts(&self) -> Vec<MatrixAttempt> {
-        self.earlier.iter().cloned().chain([self.attempt()]).collect()
+        self.earlier_attempts.iter().cloned().chain([self.latest_attempt()]).collect()
     }
 }

@@ -10,28 +10,28 @@ use sha2::{Digest as _, Sha256};
 
 /// A program that is ready to be built.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Sources {
+pub struct ClientSources {
     /// How it is built and run.
     pub language: Language,
     /// The text of each file, by its name.
     pub files: BTreeMap<String, String>,
 }
 
-impl Sources {
+impl ClientSources {
     /// The folder of the run's library with the values of the run, and the file by which its language
     /// talks to the harness. Without a library, it is our own script for the service.
     ///
     /// # Errors
     ///
     /// If a file below `root`, the project's folder, cannot be read, or the library has no program.
-    pub fn of(root: &Path, run: &Resolved) -> io::Result<Sources> {
+    pub fn of(root: &Path, run: &Resolved) -> io::Result<ClientSources> {
         let params = run.params();
         let clients = root.join("crates/conformance/clients");
         let (folder, language, filled) = match params.library() {
-            None => (clients.join(params.service.word()), Language::Python, None),
+            None => (clients.join(params.service.keyword()), Language::Python, None),
             Some(library) => {
-                let program = library.program().ok_or(io::ErrorKind::NotFound)?;
-                let filled = (program.file.into(), library.fill(program, params));
+                let program = library.example_client().ok_or(io::ErrorKind::NotFound)?;
+                let filled = (program.file.into(), library.render_example(program, params));
                 (
                     root.join("crates/params/src/library").join(library.id.folder()),
                     program.language,
@@ -56,7 +56,7 @@ impl Sources {
             }
         }
         files.extend(filled.map(|(name, text): (String, String)| (name, text.replace('\r', ""))));
-        Ok(Sources { language, files })
+        Ok(ClientSources { language, files })
     }
 
     /// The first 12 digits of a SHA-256 of all files.

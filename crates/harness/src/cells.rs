@@ -1,10 +1,10 @@
 //! Which runs there are: every service, scenario and storage policy, with two lengths of leases.
 
 use locksim_analysis::table;
-use locksim_model::{Duration, Policy, ServiceKind, WorkloadKind};
+use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::{Params, Resolved, Scenario, ServiceOption};
 
-use crate::protocol::Service;
+use crate::protocol::ClientKind;
 
 /// The latency of all runs. With the page's own 20 ms a busy machine would now and then make an
 /// answer come after the 50 ms that a client of Redlock waits; no outcome of a cell depends on it.
@@ -14,19 +14,19 @@ const LATENCY: Duration = Duration::from_millis(5);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scale {
     /// As on the page: a lease of 5 s, a fault of 8 s.
-    Usual,
+    Default,
     /// As short as etcd allows: a lease of 2 s, a fault of 4 s, and ticks of 0.5 s.
     Short,
 }
 
 impl Scale {
     /// Every scale that is tried.
-    pub const ALL: [Scale; 2] = [Scale::Usual, Scale::Short];
+    pub const ALL: [Scale; 2] = [Scale::Default, Scale::Short];
 
-    fn of(self, params: Params) -> Params {
+    fn apply(self, params: Params) -> Params {
         let (lease, pause) = (Duration::from_secs(2), Duration::from_secs(4));
         match self {
-            Scale::Usual => params,
+            Scale::Default => params,
             Scale::Short if params.has_option(ServiceOption::Tick) => {
                 Params { lease, pause, tick: Duration::from_millis(500), ..params }
             }
@@ -43,23 +43,23 @@ pub struct Cell {
     /// What goes wrong.
     pub scenario: Scenario,
     /// What the storage checks.
-    pub storage: Policy,
+    pub storage: StorageCheckKind,
     /// How long lease and fault are.
     pub scale: Scale,
 }
 
 impl Cell {
     /// Returns the cell's run.
-    pub fn run(self) -> Resolved {
+    pub fn resolve(self) -> Resolved {
         let Cell { service, scenario, storage, scale } = self;
         let params = Params { service, scenario, storage, latency: LATENCY, ..Params::default() };
-        scale.of(params).resolve()
+        scale.apply(params).resolve()
     }
 }
 
 /// The services for which the harness has a client of its own.
 pub fn services() -> impl Iterator<Item = ServiceKind> {
-    ServiceKind::ALL.iter().copied().filter(|&service| Service::of(service).is_some())
+    ServiceKind::ALL.iter().copied().filter(|&service| ClientKind::of(service).is_some())
 }
 
 /// Every cell.
@@ -67,9 +67,9 @@ pub fn all() -> Vec<Cell> {
     let mut cells = Vec::new();
     for scale in Scale::ALL {
         for service in services() {
-            for &storage in Policy::ALL {
+            for &storage in StorageCheckKind::ALL {
                 let params = Params { service, ..Params::default() };
-                if params.allows(storage) {
+                if params.supports_policy(storage) {
                     cells.extend(table::rows(WorkloadKind::Update).map(|scenario| Cell {
                         service,
                         scenario,
@@ -87,7 +87,11 @@ pub fn all() -> Vec<Cell> {
 pub fn sample() -> Vec<Cell> {
     let tells_most = |service| {
         let params = Params { service, ..Params::default() };
-        if params.allows(Policy::Fencing) { Policy::Fencing } else { Policy::Any }
+        if params.supports_policy(StorageCheckKind::Fencing) {
+            StorageCheckKind::Fencing
+        } else {
+            StorageCheckKind::Unchecked
+        }
     };
     all()
         .into_iter()
@@ -113,12 +117,12 @@ mod tests {
             let Cell { service, scenario, storage, .. } = cell;
             let page = Params { service, scenario, storage, ..Params::default() };
             let page = Outcome::of(*page.try_resolve().expect("a possible run").setup());
-            let here = Outcome::of(*cell.run().setup());
+            let here = Outcome::of(*cell.resolve().setup());
             assert_eq!(
                 (here.stored, here.class()),
                 (page.stored, page.class()),
                 "{}",
-                cell.run().print()
+                cell.resolve().print()
             );
         }
     }

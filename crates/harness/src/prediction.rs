@@ -10,7 +10,7 @@ pub fn predicted_trace(setup: &Setup) -> Trace {
         trace.events.truncate(index);
         trace.end = trace.events.last().map_or(trace.end, |event| event.at);
         let end = RunEnd { at: trace.end, guarantee: setup.guarantee(), ..RunEnd::default() };
-        trace.outcome = Outcome::of_events(&trace.events, end);
+        trace.outcome = Outcome::from_events(&trace.events, end);
     }
     trace
 }

@@ -6,13 +6,13 @@ use std::time::Duration;
 use locksim_model::ServiceKind;
 use serde::{Deserialize, Serialize};
 
-use crate::time::Stamp;
+use crate::time::Timestamp;
 
 /// What a client has to do, given to its process on the command line.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClientConfig {
     /// Which lock service it uses.
-    pub service: Service,
+    pub service: ClientKind,
     /// The address by which it reaches each of the lock servers.
     pub servers: Vec<SocketAddr>,
     /// The address by which it reaches the storage.
@@ -28,41 +28,41 @@ pub struct ClientConfig {
     /// Whether its heartbeats go on while it works.
     pub renew: bool,
     /// Whether it looks at its lease right before it writes.
-    pub check: bool,
+    pub check_lease: bool,
     /// Whether it stops working as soon as it knows that its lease is over.
-    pub obey: bool,
+    pub abort_on_expiry: bool,
     /// Whether its token goes along when it reads.
-    pub mark: bool,
+    pub fence_reads: bool,
     /// How long it waits for an answer before it asks again.
-    pub patience: Duration,
+    pub request_timeout: Duration,
     /// How long it waits for each server of several.
     pub server_timeout: Duration,
     /// What it takes off its lease for clocks that run at different rates.
     pub drift_allowance: Duration,
     /// How long it waits at the least before it asks again for a lock that is taken.
-    pub retry: Duration,
+    pub retry_delay: Duration,
     /// Whether it deletes the lock's key without looking whose it is.
     pub naive_release: bool,
 }
 
 /// The kinds of clients.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Service {
+pub enum ClientKind {
     /// Leases and the lock of etcd.
     Etcd,
     /// A session and the lock recipe of ZooKeeper.
     ZooKeeper,
     /// A key on one server of Redis, or on a majority of several.
-    Keys,
+    Redis,
 }
 
-impl Service {
+impl ClientKind {
     /// The kind of client for a service; none if the harness has no client of its own for it.
-    pub fn of(service: ServiceKind) -> Option<Service> {
+    pub fn of(service: ServiceKind) -> Option<ClientKind> {
         match service {
-            ServiceKind::Etcd => Some(Service::Etcd),
-            ServiceKind::ZooKeeper => Some(Service::ZooKeeper),
-            ServiceKind::Redis | ServiceKind::Redlock => Some(Service::Keys),
+            ServiceKind::Etcd => Some(ClientKind::Etcd),
+            ServiceKind::ZooKeeper => Some(ClientKind::ZooKeeper),
+            ServiceKind::Redis | ServiceKind::Redlock => Some(ClientKind::Redis),
             ServiceKind::Chubby
             | ServiceKind::Kubernetes
             | ServiceKind::Postgres
@@ -76,9 +76,9 @@ impl Service {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClientEvent {
     /// When it happened.
-    pub at: Stamp,
+    pub at: Timestamp,
     /// What happened.
-    pub what: ClientEventKind,
+    pub kind: ClientEventKind,
 }
 
 /// What happened to a client.
@@ -87,13 +87,13 @@ pub enum ClientEventKind {
     /// It is connected, and asks when it is told to.
     Ready,
     /// It asks for the lock, for the first time or after a refusal.
-    Asked,
+    Requested,
     /// A try has failed.
-    Refused {
+    Denied {
         /// How many servers said yes.
-        won: u8,
+        granted: u8,
         /// How many servers answered at all.
-        answered: u8,
+        replied: u8,
         /// The delay before the next try.
         retry_in: Duration,
     },
@@ -102,19 +102,19 @@ pub enum ClientEventKind {
         /// The lease and the token that come with the lock.
         grant: Grant,
         /// Until when it may rely on the lock.
-        until: Stamp,
+        until: Timestamp,
     },
     /// Its lease was renewed.
     Extended {
         /// Until when it may rely on the lock now.
-        until: Stamp,
+        until: Timestamp,
     },
     /// It was told, or its library found out, that the lock is lost.
-    LearnedLoss,
+    LockLost,
     /// Its library has lost touch with the service.
-    InDoubt,
+    Disconnected,
     /// It is in touch again.
-    BackInTouch,
+    Reconnected,
     /// It has read the stored value. It begins its work when it is told to.
     Read {
         /// The version of what it read.
@@ -123,21 +123,21 @@ pub enum ClientEventKind {
     /// It has looked at its lease. It goes on when it is told to.
     Checked {
         /// Whether it is still valid.
-        good: bool,
+        valid: bool,
     },
     /// It is about to send its write, which it does when it is told to.
     AboutToWrite,
     /// It sends its write.
     WriteSent,
     /// It knows what became of its write.
-    WriteAnswered {
+    WriteReplied {
         /// Whether the storage took it.
         accepted: bool,
     },
     /// It stops without having written.
-    GaveUp {
+    Aborted {
         /// What made it stop.
-        why: Why,
+        reason: ClientAbortReason,
     },
     /// It gives the lock back.
     Releasing,
@@ -147,15 +147,15 @@ pub enum ClientEventKind {
 
 /// Why a client stops without having written.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Why {
+pub enum ClientAbortReason {
     /// It looked at its lease before the write and found it over.
-    LeaseOver,
+    LeaseCheckFailed,
     /// It noticed during its work that its lease is over, or was told.
-    Obeyed,
+    LeaseLost,
     /// It was told that it has lost touch with the service.
-    InDoubt,
+    Disconnected,
     /// Its session ended while it waited for the lock.
-    SessionEnded,
+    SessionExpired,
 }
 
 /// The lease and the token with which a client holds a lock.
@@ -169,22 +169,22 @@ pub struct Grant {
 
 impl ClientEventKind {
     /// Whether the client waits until the harness lets it go on. Faults may begin at these points.
-    pub fn waits_for_leave(&self) -> bool {
+    pub fn is_sync_point(&self) -> bool {
         match self {
             ClientEventKind::Ready
             | ClientEventKind::Acquired { .. }
             | ClientEventKind::Read { .. }
             | ClientEventKind::Checked { .. }
             | ClientEventKind::AboutToWrite => true,
-            ClientEventKind::Asked
-            | ClientEventKind::Refused { .. }
+            ClientEventKind::Requested
+            | ClientEventKind::Denied { .. }
             | ClientEventKind::Extended { .. }
-            | ClientEventKind::LearnedLoss
-            | ClientEventKind::InDoubt
-            | ClientEventKind::BackInTouch
+            | ClientEventKind::LockLost
+            | ClientEventKind::Disconnected
+            | ClientEventKind::Reconnected
             | ClientEventKind::WriteSent
-            | ClientEventKind::WriteAnswered { .. }
-            | ClientEventKind::GaveUp { .. }
+            | ClientEventKind::WriteReplied { .. }
+            | ClientEventKind::Aborted { .. }
             | ClientEventKind::Releasing
             | ClientEventKind::Finished => false,
         }

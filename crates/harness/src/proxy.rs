@@ -19,28 +19,28 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
 /// How much can be on its way at once, in pieces as they were sent.
-const ON_ITS_WAY: usize = 1_024;
+const MAX_CHUNKS_IN_FLIGHT: usize = 1_024;
 
 /// A way to a server. It ends when this is dropped.
 pub struct Proxy {
     address: SocketAddr,
-    control: Arc<Control>,
-    accepting: JoinHandle<()>,
+    state: Arc<ProxyState>,
+    accept_task: JoinHandle<()>,
 }
 
-struct Control {
+struct ProxyState {
     latency: Duration,
     upstream: Mutex<SocketAddr>,
     /// How much longer than usual the next piece from the client takes.
-    extra: Mutex<Duration>,
+    extra_delay: Mutex<Duration>,
     /// How many cuts there are at present.
-    cuts: watch::Sender<u32>,
+    partitions: watch::Sender<u32>,
     /// Rises whenever all connections are dropped.
     generation: watch::Sender<u64>,
     /// Whether nobody listens at the address.
-    refuses: watch::Sender<bool>,
+    refusing: watch::Sender<bool>,
     /// Whether a connection on which the client sends something goes silent for good.
-    swallows: AtomicBool,
+    blackholing: AtomicBool,
     /// Tells of each piece from the client, before that is passed on.
     requests: Notify,
 }
@@ -59,18 +59,18 @@ impl Proxy {
         let listener =
             TcpListener::bind(address).await.with_context(|| format!("{address} is not free"))?;
         let address = listener.local_addr()?;
-        let control = Arc::new(Control {
+        let state = Arc::new(ProxyState {
             latency,
             upstream: Mutex::new(upstream),
-            extra: Mutex::default(),
-            cuts: watch::Sender::new(0),
+            extra_delay: Mutex::default(),
+            partitions: watch::Sender::new(0),
             generation: watch::Sender::new(0),
-            refuses: watch::Sender::new(false),
-            swallows: AtomicBool::new(false),
+            refusing: watch::Sender::new(false),
+            blackholing: AtomicBool::new(false),
             requests: Notify::new(),
         });
-        let accepting = tokio::spawn(listen(listener, address, control.clone()));
-        Ok(Proxy { address, control, accepting })
+        let accept_task = tokio::spawn(listen(listener, address, state.clone()));
+        Ok(Proxy { address, state, accept_task })
     }
 
     /// Where clients connect to.
@@ -78,55 +78,55 @@ impl Proxy {
         self.address
     }
 
-    /// Lets nothing through from now on, until there are as many calls of [`Proxy::restore`].
-    pub fn cut(&self) {
-        self.control.cuts.send_modify(|cuts| *cuts += 1);
+    /// Lets nothing through from now on, until there are as many calls of [`Proxy::heal`].
+    pub fn partition(&self) {
+        self.state.partitions.send_modify(|cuts| *cuts += 1);
     }
 
     /// Ends a cut.
-    pub fn restore(&self) {
-        self.control.cuts.send_modify(|cuts| *cuts = cuts.saturating_sub(1));
+    pub fn heal(&self) {
+        self.state.partitions.send_modify(|cuts| *cuts = cuts.saturating_sub(1));
     }
 
     /// Drops all connections and refuses new ones, as a server that is down does, or ends that.
-    pub fn refuse(&self, refuses: bool) {
-        self.control.refuses.send_replace(refuses);
+    pub fn set_refusing(&self, refuses: bool) {
+        self.state.refusing.send_replace(refuses);
         if refuses {
-            self.control.generation.send_modify(|generation| *generation += 1);
+            self.state.generation.send_modify(|generation| *generation += 1);
         }
     }
 
     /// Begins or ends a time whose requests are never answered. Later connections work again.
-    pub fn swallow(&self, swallows: bool) {
-        self.control.swallows.store(swallows, Relaxed);
+    pub fn set_blackholing(&self, swallows: bool) {
+        self.state.blackholing.store(swallows, Relaxed);
     }
 
     /// Waits until the client sends something. A fault within the latency still catches that.
     pub async fn next_request(&self) {
-        self.control.requests.notified().await;
+        self.state.requests.notified().await;
     }
 
     /// Lets the next piece that the client sends take longer.
     pub fn delay_next(&self, by: Duration) {
-        *lock(&self.control.extra) += by;
+        *lock(&self.state.extra_delay) += by;
     }
 
     /// Leads to another server from now on, and drops the connections to the old one.
-    pub fn lead_to(&self, upstream: SocketAddr) {
-        *lock(&self.control.upstream) = upstream;
-        self.control.generation.send_modify(|generation| *generation += 1);
+    pub fn redirect(&self, upstream: SocketAddr) {
+        *lock(&self.state.upstream) = upstream;
+        self.state.generation.send_modify(|generation| *generation += 1);
     }
 }
 
 impl Drop for Proxy {
     fn drop(&mut self) {
-        self.accepting.abort();
-        self.control.generation.send_modify(|generation| *generation += 1);
+        self.accept_task.abort();
+        self.state.generation.send_modify(|generation| *generation += 1);
     }
 }
 
-async fn listen(mut listener: TcpListener, address: SocketAddr, control: Arc<Control>) {
-    let mut refuses = control.refuses.subscribe();
+async fn listen(mut listener: TcpListener, address: SocketAddr, control: Arc<ProxyState>) {
+    let mut refuses = control.refusing.subscribe();
     loop {
         tokio::select! {
             () = accept(listener, &control) => {}
@@ -139,22 +139,22 @@ async fn listen(mut listener: TcpListener, address: SocketAddr, control: Arc<Con
     }
 }
 
-async fn accept(listener: TcpListener, control: &Arc<Control>) {
+async fn accept(listener: TcpListener, control: &Arc<ProxyState>) {
     // An error means that this one connection came to nothing; the client tries again.
     loop {
         if let Ok((client, _)) = listener.accept().await {
-            tokio::spawn(carry(client, control.clone()));
+            tokio::spawn(proxy_connection(client, control.clone()));
         }
     }
 }
 
 /// Carries one connection until either end closes it or the link drops it.
-async fn carry(mut client: TcpStream, control: Arc<Control>) {
+async fn proxy_connection(mut client: TcpStream, control: Arc<ProxyState>) {
     let mut dropped = control.generation.subscribe();
     let work = async {
-        let was_cut = *control.cuts.borrow() > 0;
-        uncut(&control).await;
-        if was_cut && has_given_up(&client) {
+        let was_cut = *control.partitions.borrow() > 0;
+        wait_until_healed(&control).await;
+        if was_cut && has_peer_closed(&client) {
             return;
         }
         let upstream = *lock(&control.upstream);
@@ -167,8 +167,8 @@ async fn carry(mut client: TcpStream, control: Arc<Control>) {
         }
         let (from_client, to_client) = client.split();
         let (from_server, to_server) = server.split();
-        let forth = pass(from_client, to_server, &control, true);
-        let back = pass(from_server, to_client, &control, false);
+        let forth = forward(from_client, to_server, &control, true);
+        let back = forward(from_server, to_client, &control, false);
         tokio::join!(forth, back);
     };
     tokio::select! {
@@ -178,24 +178,24 @@ async fn carry(mut client: TcpStream, control: Arc<Control>) {
 }
 
 /// Whether the client has closed its end, though not all that it has sent is read.
-fn has_given_up(client: &TcpStream) -> bool {
+fn has_peer_closed(client: &TcpStream) -> bool {
     let mut socket = [PollFd::new(client, PollFlags::RDHUP)];
     poll(&mut socket, Some(&Timespec::default())).is_ok_and(|ready| ready > 0)
 }
 
-async fn uncut(control: &Control) {
+async fn wait_until_healed(control: &ProxyState) {
     // The sender lives as long as the control, so that this cannot fail.
-    let _ = control.cuts.subscribe().wait_for(|&cuts| cuts == 0).await;
+    let _ = control.partitions.subscribe().wait_for(|&cuts| cuts == 0).await;
 }
 
 /// Passes on what comes from one end to the other, and then that nothing more comes.
-async fn pass(
+async fn forward(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
-    control: &Control,
+    control: &ProxyState,
     forth: bool,
 ) {
-    let (queue, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(ON_ITS_WAY);
+    let (queue, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(MAX_CHUNKS_IN_FLIGHT);
     let has_given_up = &AtomicBool::new(false);
     let read = async move {
         let mut buffer = vec![0; 64 * 1_024];
@@ -203,29 +203,32 @@ async fn pass(
             if forth {
                 control.requests.notify_waiters();
             }
-            let extra =
-                if forth { std::mem::take(&mut *lock(&control.extra)) } else { Duration::ZERO };
+            let extra = if forth {
+                std::mem::take(&mut *lock(&control.extra_delay))
+            } else {
+                Duration::ZERO
+            };
             let due = Instant::now() + control.latency + extra;
             if queue.send((due, buffer[..length].to_vec())).await.is_err() {
                 break;
             }
         }
-        has_given_up.store(*control.cuts.borrow() > 0, Relaxed);
+        has_given_up.store(*control.partitions.borrow() > 0, Relaxed);
     };
     let write = async {
         let mut is_silent = false;
         while let Some((due, piece)) = arriving.recv().await {
             sleep_until(due).await;
-            uncut(control).await;
+            wait_until_healed(control).await;
             if has_given_up.load(Relaxed) {
                 break;
             }
-            is_silent |= forth && control.swallows.load(Relaxed);
+            is_silent |= forth && control.blackholing.load(Relaxed);
             if !is_silent && to.write_all(&piece).await.is_err() {
                 return;
             }
         }
-        uncut(control).await;
+        wait_until_healed(control).await;
         // The other end may be gone already.
         let _ = to.shutdown().await;
     };
@@ -238,12 +241,12 @@ mod tests {
 
     use super::*;
 
-    const HERE: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
+    const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
     const LATENCY: Duration = Duration::from_millis(2);
 
     /// A link to a server that sends back what it gets, and a connection over it.
     async fn echo() -> (Proxy, TcpStream) {
-        let listener = TcpListener::bind((HERE, 0)).await.expect("a free port");
+        let listener = TcpListener::bind((LOCALHOST, 0)).await.expect("a free port");
         let upstream = listener.local_addr().expect("an address");
         tokio::spawn(async move {
             while let Ok((mut stream, _)) = listener.accept().await {
@@ -253,7 +256,7 @@ mod tests {
                 });
             }
         });
-        let link = Proxy::open((HERE, 0).into(), upstream, LATENCY).await.expect("a link");
+        let link = Proxy::open((LOCALHOST, 0).into(), upstream, LATENCY).await.expect("a link");
         let stream = TcpStream::connect(link.address()).await.expect("a connection");
         (link, stream)
     }
@@ -286,11 +289,11 @@ mod tests {
     async fn what_is_sent_during_a_cut_arrives_after_it() {
         let (link, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.cut();
+        link.partition();
         let cut = Duration::from_millis(200);
         let restore = async {
             tokio::time::sleep(cut).await;
-            link.restore();
+            link.heal();
         };
         let (took, ()) = tokio::join!(round_trip(&mut stream), restore);
         assert!(took >= cut, "it came through after {took:?}");
@@ -300,10 +303,10 @@ mod tests {
     async fn a_link_that_refuses_drops_its_connections_and_takes_new_ones_only_afterwards() {
         let (link, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.refuse(true);
+        link.set_refusing(true);
         assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "the connection is still there");
         assert!(TcpStream::connect(link.address()).await.is_err());
-        link.refuse(false);
+        link.set_refusing(false);
         tokio::time::sleep(LATENCY).await;
         round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
     }
@@ -311,11 +314,11 @@ mod tests {
     #[tokio::test]
     async fn a_swallowed_request_is_never_answered_but_a_new_connection_works() {
         let (link, mut stream) = echo().await;
-        link.swallow(true);
+        link.set_blackholing(true);
         let (_, sent) = tokio::join!(link.next_request(), stream.write_all(b"x"));
         sent.expect("the link takes it");
         tokio::time::sleep(LATENCY * 20).await;
-        link.swallow(false);
+        link.set_blackholing(false);
         round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
         assert!(tokio::time::timeout(LATENCY * 20, round_trip(&mut stream)).await.is_err());
     }
@@ -324,7 +327,7 @@ mod tests {
     async fn a_link_that_leads_elsewhere_drops_its_connections() {
         let (link, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.lead_to(SocketAddr::new(HERE, 1));
+        link.redirect(SocketAddr::new(LOCALHOST, 1));
         assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "the connection is still there");
     }
 }

@@ -22,11 +22,11 @@ use rustix::process::{Pid, Signal, geteuid, getpid, kill_process};
 use tokio::sync::{Mutex, MutexGuard};
 
 /// The first word of the janitor's command line.
-pub const JANITOR: &str = "janitor";
+pub const JANITOR_SUBCOMMAND: &str = "janitor";
 
 /// Runs a program that ignores the usual signals to end. So a command that ends all processes with
 /// the name of the harness does not end the janitor first.
-const DEAF: &str = "trap '' HUP INT TERM; exec \"$@\"";
+const IGNORE_SIGNALS_SCRIPT: &str = "trap '' HUP INT TERM; exec \"$@\"";
 
 /// What a run of the harness has to itself.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub struct Sandbox {
     /// Counts addresses and folders. All parts of a sandbox share it.
     counter: Arc<AtomicU32>,
     /// Locked by the run that is starting its servers.
-    starting: Mutex<()>,
+    startup_lock: Mutex<()>,
     janitor: Option<(Child, ChildStdin)>,
 }
 
@@ -49,13 +49,13 @@ impl Sandbox {
     pub fn new() -> Result<Sandbox> {
         let folder = tempfile::Builder::new()
             .prefix("lock-simulator-")
-            .tempdir_in(place().canonicalize()?)
+            .tempdir_in(temp_root().canonicalize()?)
             .context("no temporary folder can be made; set TMPDIR to a place that is writable")?;
         let program = std::env::current_exe().context("the harness does not find itself")?;
         let mut janitor = Command::new("/bin/sh")
-            .args(["-c", DEAF, "sh"])
+            .args(["-c", IGNORE_SIGNALS_SCRIPT, "sh"])
             .arg(program)
-            .arg(JANITOR)
+            .arg(JANITOR_SUBCOMMAND)
             .arg(folder.path())
             .stdin(Stdio::piped())
             // Ctrl-C in a terminal goes to a whole group, and is not meant for the janitor.
@@ -67,20 +67,20 @@ impl Sandbox {
         };
         // From here on the folder is the janitor's to remove.
         let folder = folder.keep().canonicalize()?;
-        let ip = own_address(getpid());
+        let ip = loopback_ip_for(getpid());
         let counter = Arc::default();
-        let starting = Mutex::new(());
-        Ok(Sandbox { ip, folder, counter, starting, janitor: Some((janitor, stdin)) })
+        let startup_lock = Mutex::new(());
+        Ok(Sandbox { ip, folder, counter, startup_lock, janitor: Some((janitor, stdin)) })
     }
 
-    /// A sandbox within this one, which can be [cleared](Sandbox::clear) by itself.
+    /// A sandbox within this one, which can be [cleared](Sandbox::clean_up) by itself.
     ///
     /// # Errors
     ///
     /// If its folder cannot be made.
-    pub fn part(&self) -> Result<Sandbox> {
-        let (folder, counter) = (self.folder("part")?, self.counter.clone());
-        Ok(Sandbox { ip: self.ip, folder, counter, starting: Mutex::new(()), janitor: None })
+    pub fn create_child(&self) -> Result<Sandbox> {
+        let (folder, counter) = (self.create_dir("part")?, self.counter.clone());
+        Ok(Sandbox { ip: self.ip, folder, counter, startup_lock: Mutex::new(()), janitor: None })
     }
 
     /// Ends all that runs in it, and removes its files.
@@ -88,9 +88,9 @@ impl Sandbox {
     /// # Errors
     ///
     /// If they cannot be removed.
-    pub async fn clear(&self) -> Result<()> {
+    pub async fn clean_up(&self) -> Result<()> {
         let folder = self.folder.clone();
-        tokio::task::spawn_blocking(move || clear(&folder)).await?
+        tokio::task::spawn_blocking(move || kill_and_remove(&folder)).await?
     }
 
     /// The run's own address: all of 127.0.0.0/8 is this machine, and each run takes another part
@@ -101,12 +101,12 @@ impl Sandbox {
 
     /// Waits until this run may start its servers. Runs do that one after the other, since several
     /// starts at once would disturb the runs that go on.
-    pub async fn turn(&self) -> MutexGuard<'_, ()> {
-        self.starting.lock().await
+    pub async fn lock_startup(&self) -> MutexGuard<'_, ()> {
+        self.startup_lock.lock().await
     }
 
     /// An address that nobody else uses.
-    pub fn address(&self) -> SocketAddr {
+    pub fn allocate_address(&self) -> SocketAddr {
         // Linux hands out the ports from 32,768 on by itself.
         let number = self.counter.fetch_add(1, Ordering::Relaxed) % 22_000;
         SocketAddr::new(self.ip, 10_000 + number as u16)
@@ -117,7 +117,7 @@ impl Sandbox {
     /// # Errors
     ///
     /// If it cannot be made.
-    pub fn folder(&self, name: &str) -> Result<PathBuf> {
+    pub fn create_dir(&self, name: &str) -> Result<PathBuf> {
         let number = self.counter.fetch_add(1, Ordering::Relaxed);
         let folder = self.folder.join(format!("{name}-{number}"));
         fs::create_dir(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
@@ -137,17 +137,17 @@ impl Sandbox {
     /// # Errors
     ///
     /// If the folder cannot be given away.
-    pub fn unprivileged(
+    pub fn unprivileged_command(
         &self,
         program: impl AsRef<OsStr>,
         folder: &Path,
     ) -> Result<tokio::process::Command> {
-        const NOBODY: u32 = 65_534;
+        const NOBODY_ID: u32 = 65_534;
         let mut command = self.command(program);
         command.current_dir(folder);
         if geteuid().is_root() {
-            std::os::unix::fs::chown(folder, Some(NOBODY), Some(NOBODY))?;
-            command.uid(NOBODY).gid(NOBODY);
+            std::os::unix::fs::chown(folder, Some(NOBODY_ID), Some(NOBODY_ID))?;
+            command.uid(NOBODY_ID).gid(NOBODY_ID);
         }
         Ok(command)
     }
@@ -165,7 +165,7 @@ impl Drop for Sandbox {
 
 /// Where temporary files go: into memory, unless TMPDIR is set. etcd waits for the disk with every
 /// write, which takes a second now and then when others use the disk too.
-fn place() -> PathBuf {
+fn temp_root() -> PathBuf {
     let memory = Path::new("/dev/shm");
     if std::env::var_os("TMPDIR").is_none() && memory.is_dir() {
         return memory.to_owned();
@@ -174,7 +174,7 @@ fn place() -> PathBuf {
 }
 
 /// An address that belongs to one process: its number is written into the last three bytes.
-fn own_address(process: Pid) -> IpAddr {
+fn loopback_ip_for(process: Pid) -> IpAddr {
     let [_, high, middle, low] = process.as_raw_nonzero().get().to_be_bytes();
     // Other programs use 127.0.x.x. Process numbers go up to four million, which leaves this bit
     // free.
@@ -186,17 +186,17 @@ fn own_address(process: Pid) -> IpAddr {
 /// # Errors
 ///
 /// If the folder cannot be removed.
-pub fn janitor(folder: &Path) -> Result<()> {
+pub fn run_janitor(folder: &Path) -> Result<()> {
     // Nothing is ever written. The read ends when the harness closes its end.
     let _ = std::io::stdin().read_to_end(&mut Vec::new());
-    clear(folder)
+    kill_and_remove(folder)
 }
 
-fn clear(folder: &Path) -> Result<()> {
+fn kill_and_remove(folder: &Path) -> Result<()> {
     // A process may be just starting another one, so it takes two looks in a row that find none.
     let mut quiet = 0;
     while quiet < 2 {
-        let left = inhabitants(folder);
+        let left = processes_in(folder);
         quiet = if left.is_empty() { quiet + 1 } else { 0 };
         for process in left {
             // The process may have ended by itself meanwhile.
@@ -208,7 +208,7 @@ fn clear(folder: &Path) -> Result<()> {
 }
 
 /// The processes that work in a folder.
-pub fn inhabitants(folder: &Path) -> Vec<Pid> {
+pub fn processes_in(folder: &Path) -> Vec<Pid> {
     let Ok(processes) = fs::read_dir("/proc") else {
         return Vec::new();
     };
@@ -229,7 +229,7 @@ mod tests {
 
     #[test]
     fn two_processes_have_two_addresses() {
-        let address = |process| own_address(Pid::from_raw(process).expect("a process"));
+        let address = |process| loopback_ip_for(Pid::from_raw(process).expect("a process"));
         assert_eq!(address(300), Ipv4Addr::new(127, 64, 1, 44));
         assert_eq!(address(4_194_303), Ipv4Addr::new(127, 127, 255, 255));
     }

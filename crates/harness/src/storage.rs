@@ -6,17 +6,17 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, Result, bail};
-use locksim_model::{ClientId, Policy};
+use locksim_model::{ClientId, StorageCheckKind};
 use serde::{Deserialize, Serialize};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-use crate::time::Stamp;
+use crate::time::Timestamp;
 
 /// A request to the storage.
 #[derive(Debug, Serialize, Deserialize)]
-pub enum Ask {
+pub enum Request {
     /// To read the value, and to leave a mark.
     Read {
         /// The client's token. From then on, the storage counts it as seen.
@@ -25,12 +25,12 @@ pub enum Ask {
         value: String,
     },
     /// To write.
-    Write(Write),
+    Write(WriteRequest),
 }
 
 /// A write.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Write {
+pub struct WriteRequest {
     /// The number of the client, from 0 for A.
     pub client: usize,
     /// The token that comes with it.
@@ -38,14 +38,14 @@ pub struct Write {
     /// The random value under which the client holds the lock.
     pub value: String,
     /// The version that the client has read.
-    pub base: u64,
+    pub base_version: u64,
     /// When it was sent.
-    pub sent: Stamp,
+    pub sent_at: Timestamp,
 }
 
 /// What the storage answers.
 #[derive(Debug, Serialize, Deserialize)]
-pub enum Answer {
+pub enum Response {
     /// The version of the stored value.
     Version(u64),
     /// Whether the write was taken.
@@ -54,81 +54,88 @@ pub enum Answer {
 
 /// A write that has arrived, and what became of it.
 #[derive(Clone, Debug)]
-pub struct Arrival {
+pub struct ReceivedWrite {
     /// When it arrived.
-    pub at: Stamp,
+    pub at: Timestamp,
     /// The write.
-    pub write: Write,
+    pub write: WriteRequest,
     /// The client that sent it.
     pub client: ClientId,
     /// The version that it made, or why it was refused.
-    pub fate: Result<u64, Refused>,
+    pub result: Result<u64, StorageRejection>,
 }
 
 /// Why a write was refused.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Refused {
+pub enum StorageRejection {
     /// A higher token was seen.
-    Token(u64),
+    StaleToken(u64),
     /// Another version is stored.
-    Version(u64),
+    VersionConflict(u64),
     /// Another client has left its lock value last.
-    Value,
+    LockValueMismatch,
 }
 
 /// One value, and what the next write is judged by.
 #[derive(Debug)]
 struct State {
-    policy: Policy,
+    policy: StorageCheckKind,
     version: u64,
-    highest: u64,
-    left: String,
-    arrivals: Vec<Arrival>,
+    highest_token: u64,
+    lock_value: String,
+    received_writes: Vec<ReceivedWrite>,
 }
 
 impl State {
-    fn answer(&mut self, ask: Ask) -> Result<Answer> {
+    fn handle(&mut self, ask: Request) -> Result<Response> {
         match ask {
-            Ask::Read { token, value } => {
-                self.highest = self.highest.max(token.unwrap_or_default());
+            Request::Read { token, value } => {
+                self.highest_token = self.highest_token.max(token.unwrap_or_default());
                 if !value.is_empty() {
-                    self.left = value;
+                    self.lock_value = value;
                 }
-                Ok(Answer::Version(self.version))
+                Ok(Response::Version(self.version))
             }
-            Ask::Write(write) => {
-                let Some(client) = ClientId::first(ClientId::MOST).nth(write.client) else {
+            Request::Write(write) => {
+                let Some(client) = ClientId::first(ClientId::MAX).nth(write.client) else {
                     bail!("a write of client number {}, whom nobody knows", write.client);
                 };
-                let fate = self.judge(&write);
-                let accepted = fate.is_ok();
-                self.arrivals.push(Arrival { at: Stamp::now(), write, client, fate });
-                Ok(Answer::Accepted(accepted))
+                let result = self.apply_write(&write);
+                let accepted = result.is_ok();
+                self.received_writes.push(ReceivedWrite {
+                    at: Timestamp::now(),
+                    write,
+                    client,
+                    result,
+                });
+                Ok(Response::Accepted(accepted))
             }
         }
     }
 
-    fn judge(&mut self, write: &Write) -> Result<u64, Refused> {
+    fn apply_write(&mut self, write: &WriteRequest) -> Result<u64, StorageRejection> {
         match self.policy {
             // Only the clients of `black_box` have idempotency keys and transactions.
-            Policy::Any | Policy::Idempotent | Policy::Transaction => {}
-            Policy::Fencing => {
-                if write.token.is_none_or(|token| token < self.highest) {
-                    return Err(Refused::Token(self.highest));
+            StorageCheckKind::Unchecked
+            | StorageCheckKind::IdempotencyKey
+            | StorageCheckKind::Transaction => {}
+            StorageCheckKind::Fencing => {
+                if write.token.is_none_or(|token| token < self.highest_token) {
+                    return Err(StorageRejection::StaleToken(self.highest_token));
                 }
             }
-            Policy::Conditional => {
-                if write.base != self.version {
-                    return Err(Refused::Version(self.version));
+            StorageCheckKind::Conditional => {
+                if write.base_version != self.version {
+                    return Err(StorageRejection::VersionConflict(self.version));
                 }
             }
-            Policy::Value => {
-                if write.value != self.left {
-                    return Err(Refused::Value);
+            StorageCheckKind::LockValue => {
+                if write.value != self.lock_value {
+                    return Err(StorageRejection::LockValueMismatch);
                 }
             }
         }
-        self.highest = self.highest.max(write.token.unwrap_or_default());
+        self.highest_token = self.highest_token.max(write.token.unwrap_or_default());
         self.version += 1;
         Ok(self.version)
     }
@@ -138,20 +145,25 @@ impl State {
 pub struct Storage {
     address: SocketAddr,
     state: Arc<Mutex<State>>,
-    serving: JoinHandle<()>,
+    server_task: JoinHandle<()>,
 }
 
 impl Storage {
     /// Starts an empty storage.
-    pub async fn start(ip: IpAddr, policy: Policy) -> Result<Storage> {
+    pub async fn start(ip: IpAddr, policy: StorageCheckKind) -> Result<Storage> {
         let listener =
             TcpListener::bind((ip, 0)).await.with_context(|| format!("no port is free on {ip}"))?;
         let address = listener.local_addr()?;
-        let state =
-            State { policy, version: 0, highest: 0, left: String::new(), arrivals: Vec::new() };
+        let state = State {
+            policy,
+            version: 0,
+            highest_token: 0,
+            lock_value: String::new(),
+            received_writes: Vec::new(),
+        };
         let state = Arc::new(Mutex::new(state));
-        let serving = tokio::spawn(serve(listener, state.clone()));
-        Ok(Storage { address, state, serving })
+        let server_task = tokio::spawn(serve(listener, state.clone()));
+        Ok(Storage { address, state, server_task })
     }
 
     /// Where it listens.
@@ -160,14 +172,14 @@ impl Storage {
     }
 
     /// The writes that have arrived, in that order.
-    pub fn arrivals(&self) -> Vec<Arrival> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner).arrivals.clone()
+    pub fn received_writes(&self) -> Vec<ReceivedWrite> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner).received_writes.clone()
     }
 }
 
 impl Drop for Storage {
     fn drop(&mut self) {
-        self.serving.abort();
+        self.server_task.abort();
     }
 }
 
@@ -176,18 +188,18 @@ async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
         let state = state.clone();
         tokio::spawn(async move {
             // A connection that ends in the middle of a line is one of a client that was killed.
-            let _ = converse(client, &state).await;
+            let _ = handle_connection(client, &state).await;
         });
     }
 }
 
-async fn converse(mut client: TcpStream, state: &Mutex<State>) -> Result<()> {
+async fn handle_connection(mut client: TcpStream, state: &Mutex<State>) -> Result<()> {
     client.set_nodelay(true)?;
     let (read, mut write) = client.split();
     let mut lines = BufReader::new(read).lines();
     while let Some(line) = lines.next_line().await? {
         let ask = serde_json::from_str(&line)?;
-        let answer = state.lock().unwrap_or_else(PoisonError::into_inner).answer(ask)?;
+        let answer = state.lock().unwrap_or_else(PoisonError::into_inner).handle(ask)?;
         let mut answer = serde_json::to_vec(&answer)?;
         answer.push(b'\n');
         write.write_all(&answer).await?;
@@ -199,38 +211,44 @@ async fn converse(mut client: TcpStream, state: &Mutex<State>) -> Result<()> {
 mod tests {
     use super::*;
 
-    fn state(policy: Policy) -> State {
-        State { policy, version: 0, highest: 0, left: String::new(), arrivals: Vec::new() }
+    fn state(policy: StorageCheckKind) -> State {
+        State {
+            policy,
+            version: 0,
+            highest_token: 0,
+            lock_value: String::new(),
+            received_writes: Vec::new(),
+        }
     }
 
-    fn write(client: usize, token: u64, base: u64) -> Write {
+    fn write(client: usize, token: u64, base_version: u64) -> WriteRequest {
         let value = format!("value {client}");
-        Write { client, token: Some(token), value, base, sent: Stamp::now() }
+        WriteRequest { client, token: Some(token), value, base_version, sent_at: Timestamp::now() }
     }
 
     #[test]
     fn with_fencing_a_lower_token_is_refused_and_an_equal_one_is_not() {
-        let mut state = state(Policy::Fencing);
-        assert_eq!(state.judge(&write(1, 34, 0)), Ok(1));
-        assert_eq!(state.judge(&write(1, 34, 0)), Ok(2));
-        assert_eq!(state.judge(&write(0, 33, 0)), Err(Refused::Token(34)));
+        let mut state = state(StorageCheckKind::Fencing);
+        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));
+        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(2));
+        assert_eq!(state.apply_write(&write(0, 33, 0)), Err(StorageRejection::StaleToken(34)));
     }
 
     #[test]
     fn with_conditional_writes_the_first_of_two_writers_wins() {
-        let mut state = state(Policy::Conditional);
-        assert_eq!(state.judge(&write(0, 33, 0)), Ok(1));
-        assert_eq!(state.judge(&write(1, 34, 0)), Err(Refused::Version(1)));
+        let mut state = state(StorageCheckKind::Conditional);
+        assert_eq!(state.apply_write(&write(0, 33, 0)), Ok(1));
+        assert_eq!(state.apply_write(&write(1, 34, 0)), Err(StorageRejection::VersionConflict(1)));
     }
 
     #[test]
     fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
-        let mut state = state(Policy::Value);
+        let mut state = state(StorageCheckKind::LockValue);
         for client in [0, 1] {
             let value = format!("value {client}");
-            state.answer(Ask::Read { token: None, value }).expect("a read is always answered");
+            state.handle(Request::Read { token: None, value }).expect("a read is always answered");
         }
-        assert_eq!(state.judge(&write(0, 33, 0)), Err(Refused::Value));
-        assert_eq!(state.judge(&write(1, 34, 0)), Ok(1));
+        assert_eq!(state.apply_write(&write(0, 33, 0)), Err(StorageRejection::LockValueMismatch));
+        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));
     }
 }

@@ -4,7 +4,7 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use locksim_model::{Judge, Outcome, ServiceKind, Setup, Trace, World};
+use locksim_model::{Outcome, OutcomeTracker, ServiceKind, Setup, Trace, World};
 use locksim_params::{Params, Resolved, ranges};
 
 fn main() {
@@ -14,9 +14,9 @@ fn main() {
 /// What a search over many runs does: nothing of a run is kept but what came of it.
 fn judge(setup: Setup) -> Outcome {
     let mut world = World::new(setup);
-    let mut judge = Judge::default();
+    let mut judge = OutcomeTracker::default();
     while world.step(&mut judge) {}
-    judge.conclude(world.end())
+    judge.finish(world.run_end())
 }
 
 fn each_run<T>(bencher: Bencher, run: impl Fn(Setup) -> T + Sync) {

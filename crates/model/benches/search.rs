@@ -10,7 +10,7 @@ use std::hint::black_box;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_model::search::{Bounds, Search, SearchResult};
-use locksim_params::{Details, Query, Resolved};
+use locksim_params::{AnalysisOptions, Query, Resolved};
 use model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
 
 fn main() {
@@ -31,12 +31,12 @@ const SEARCHES: [(&str, &str); 8] = [
 
 fn parts((link, bounds): (&str, &str)) -> (Resolved, Bounds) {
     let query = Query::parse(&["scenario=custom&", link].concat()).0;
-    (*query.run(), Bounds::read(bounds).expect("these are bounds"))
+    (*query.run(), Bounds::parse(bounds).expect("these are bounds"))
 }
 
 fn search(of: (&str, &str)) -> SearchResult {
     let (run, bounds) = parts(of);
-    Search::within(run.search_space(bounds)).finish()
+    Search::from_space(run.search_space(bounds)).finish()
 }
 
 #[divan::bench(args = SEARCHES)]
@@ -62,7 +62,7 @@ fn states_of_stateright(bencher: Bencher, of: (&str, &str)) {
 fn first_counterexample(bencher: Bencher, of: (&str, &str)) {
     bencher.bench(|| {
         let (run, bounds) = parts(black_box(of));
-        let mut search = Search::within(run.search_space(bounds));
+        let mut search = Search::from_space(run.search_space(bounds));
         while search.result().counterexample.is_none() && search.advance(10) {}
         search.result().runs
     });

@@ -2,11 +2,11 @@
 //! compare-and-set at the storage.
 
 use locksim_model::search::{Bounds, Search};
-use locksim_model::{Check, Duration, Property, Service, ServiceKind, Setup};
+use locksim_model::{Duration, Property, Service, ServiceKind, Setup, StorageCheck};
 
 fn main() {
     let redis = Setup::new(Service::new(ServiceKind::Redis, Duration::from_secs(5)));
-    for check in [Check::Nothing, Check::Version] {
+    for check in [StorageCheck::Unchecked, StorageCheck::Conditional] {
         let result =
             Search::new(Setup { check, ..redis }, Bounds::new(Property::LostUpdate)).finish();
         println!("{check:?}: {:?}, after {} runs", result.answer(), result.runs);

@@ -8,29 +8,29 @@ use super::world::World;
 /// How many steps may still be simulated. Unlike a time limit, it ends at the same step on every
 /// machine.
 #[derive(Debug)]
-pub struct Budget {
+pub struct StepBudget {
     steps: Cell<u64>,
 }
 
-impl Budget {
+impl StepBudget {
     /// So many steps.
-    pub fn of(steps: u64) -> Budget {
-        Budget { steps: Cell::new(steps) }
+    pub fn of(steps: u64) -> StepBudget {
+        StepBudget { steps: Cell::new(steps) }
     }
 
     /// More than anybody can wait for.
-    pub fn unlimited() -> Budget {
-        Budget::of(u64::MAX)
+    pub fn unlimited() -> StepBudget {
+        StepBudget::of(u64::MAX)
     }
 
     /// Whether no step is left. Then a run may have stopped early, and its outcome means nothing.
-    pub fn is_spent(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.steps.get() == 0
     }
 
     /// Lets the next thing happen in a world. False if its run is over, or if no step is left.
     pub fn step(&self, world: &mut World, observer: &mut dyn Observer) -> bool {
         self.steps.update(|steps| steps.saturating_sub(1));
-        !self.is_spent() && world.step(observer)
+        !self.is_exhausted() && world.step(observer)
     }
 }

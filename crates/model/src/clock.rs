@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::fault::Direction;
+use super::fault::ClockDirection;
 use super::time::{Duration, Time};
 
 const MILLION: u64 = 1_000_000;
@@ -35,7 +35,7 @@ impl Ppm {
     }
 
     /// The time after which a clock with this rate shows at least `shown` more than before.
-    fn time_to_show(self, shown: Duration) -> Duration {
+    fn time_to_advance(self, shown: Duration) -> Duration {
         let rate = MILLION + u64::from(self.0);
         Duration::from_micros((shown * MILLION).as_micros().div_ceil(rate))
     }
@@ -48,7 +48,7 @@ impl Ppm {
 /// (`clock_gettime(2)`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Clock {
-    ahead: Duration,
+    offset: Duration,
     slew: Option<Slew>,
 }
 
@@ -68,26 +68,26 @@ impl Slew {
 
 impl Clock {
     /// What the clock shows at the true time `now`.
-    pub fn shows(self, now: Time) -> Time {
-        now + self.ahead + self.gained(now)
+    pub fn reading_at(self, now: Time) -> Time {
+        now + self.offset + self.gained(now)
     }
 
     /// The true time at which the clock first shows `reading`, if nobody sets it meanwhile. If it
     /// had shown that when it was last set, the result is no later than that time.
-    pub fn when(self, reading: Time) -> Time {
-        let plain = reading - self.ahead;
+    pub fn time_of_reading(self, reading: Time) -> Time {
+        let plain = reading - self.offset;
         let Some(Slew { since, gain, rate }) = self.slew else {
             return plain;
         };
-        if self.shows(since + rate.time_to_gain(gain)) <= reading {
+        if self.reading_at(since + rate.time_to_gain(gain)) <= reading {
             return plain - gain;
         }
-        since.min(plain) + rate.time_to_show(plain.since(since))
+        since.min(plain) + rate.time_to_advance(plain.since(since))
     }
 
     /// Steps the clock forward by `by`.
     pub fn step(&mut self, by: Duration) {
-        self.ahead += by;
+        self.offset += by;
     }
 
     /// Lets the clock run fast from `now` on until it has gained `by`, besides what it has still
@@ -95,7 +95,7 @@ impl Clock {
     pub fn slew(&mut self, now: Time, by: Duration, rate: Ppm) {
         let gained = self.gained(now);
         let left = self.slew.map_or(Duration::ZERO, |slew| slew.gain.saturating_sub(gained));
-        self.ahead += gained;
+        self.offset += gained;
         self.slew = Some(Slew { since: now, gain: left + by, rate });
     }
 
@@ -115,7 +115,7 @@ pub struct ClientClock {
 
 /// The end of a lease, for which a client waits by its own clock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct LeaseEnd {
+pub struct LeaseDeadline {
     /// The true time at which it comes if nobody sets the clock.
     at: Time,
     /// How far the clock had been set when the client began to wait.
@@ -125,10 +125,10 @@ pub struct LeaseEnd {
 
 impl ClientClock {
     /// Sets the clock, little by little if there is a rate.
-    pub fn set(&mut self, now: Time, to: Direction, by: Duration, rate: Option<Ppm>) {
+    pub fn adjust(&mut self, now: Time, to: ClockDirection, by: Duration, rate: Option<Ppm>) {
         let clock = match to {
-            Direction::Ahead => &mut self.ahead,
-            Direction::Back => &mut self.behind,
+            ClockDirection::Forward => &mut self.ahead,
+            ClockDirection::Backward => &mut self.behind,
         };
         match rate {
             Some(rate) => clock.slew(now, by, rate),
@@ -137,44 +137,45 @@ impl ClientClock {
     }
 
     /// What it shows at the true time `now`. Only readings of clients can be compared with it.
-    pub fn shows(self, now: Time) -> Time {
-        self.ahead.shows(now) + EPOCH - self.behind.shows(now).since(now)
+    pub fn reading_at(self, now: Time) -> Time {
+        self.ahead.reading_at(now) + EPOCH - self.behind.reading_at(now).since(now)
     }
 
     /// The first true time from `now` on at which it shows `reading`, if nobody sets it meanwhile.
-    pub fn when_it_shows(self, reading: Time, mut now: Time) -> Time {
-        while self.shows(now) < reading {
+    pub fn time_of_reading(self, reading: Time, mut now: Time) -> Time {
+        while self.reading_at(now) < reading {
             // No clock runs twice as fast as it should, so this does not overshoot.
-            now = now + (reading.since(self.shows(now)) / 2).max(Duration::from_micros(1));
+            now = now + (reading.since(self.reading_at(now)) / 2).max(Duration::from_micros(1));
         }
         now
     }
 
     /// Whether it was ever set.
-    pub fn was_set(self) -> bool {
+    pub fn was_adjusted(self) -> bool {
         self != ClientClock::default()
     }
 
     /// The end of a lease that is over at the true time `at`, as the client learns at `now`.
-    pub fn lease_end(self, now: Time, at: Time) -> LeaseEnd {
-        let [ahead, behind] = [self.ahead, self.behind].map(|clock| clock.shows(now).since(now));
-        LeaseEnd { at, ahead, behind }
+    pub fn lease_deadline(self, now: Time, at: Time) -> LeaseDeadline {
+        let [ahead, behind] =
+            [self.ahead, self.behind].map(|clock| clock.reading_at(now).since(now));
+        LeaseDeadline { at, ahead, behind }
     }
 
     /// Whether the clock shows that a lease is over.
-    pub fn has_come(self, end: LeaseEnd, now: Time) -> bool {
-        self.ahead.shows(now) >= self.reading(end, now)
+    pub fn has_reached(self, end: LeaseDeadline, now: Time) -> bool {
+        self.ahead.reading_at(now) >= self.target_reading(end, now)
     }
 
     /// When the clock will show that, if nobody sets it meanwhile. If it runs too slowly, that may
     /// be too early, so ask again then.
-    pub fn when(self, end: LeaseEnd, now: Time) -> Time {
-        self.ahead.when(self.reading(end, now)).max(now)
+    pub fn time_of_deadline(self, end: LeaseDeadline, now: Time) -> Time {
+        self.ahead.time_of_reading(self.target_reading(end, now)).max(now)
     }
 
     /// What the clock would have to show if it had only been set ahead.
-    fn reading(self, end: LeaseEnd, now: Time) -> Time {
-        let lost = self.behind.shows(now).since(now).saturating_sub(end.behind);
+    fn target_reading(self, end: LeaseDeadline, now: Time) -> Time {
+        let lost = self.behind.reading_at(now).since(now).saturating_sub(end.behind);
         end.at + end.ahead + lost
     }
 }
@@ -187,27 +188,35 @@ mod tests {
     fn a_client_whose_clock_is_set_sees_its_lease_end_so_much_later_or_earlier() {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut clock = ClientClock::default();
-        let end = clock.lease_end(at(0), at(5_000));
-        assert!(!clock.has_come(end, at(4_999)) && clock.has_come(end, at(5_000)));
-        clock.set(at(1_000), Direction::Back, Duration::from_secs(3), None);
-        assert_eq!(clock.when(end, at(1_000)), at(8_000));
-        assert!(!clock.has_come(end, at(7_999)) && clock.has_come(end, at(8_000)));
-        clock.set(at(2_000), Direction::Ahead, Duration::from_secs(4), None);
-        assert_eq!(clock.when(end, at(2_000)), at(4_000));
+        let end = clock.lease_deadline(at(0), at(5_000));
+        assert!(!clock.has_reached(end, at(4_999)) && clock.has_reached(end, at(5_000)));
+        clock.adjust(at(1_000), ClockDirection::Backward, Duration::from_secs(3), None);
+        assert_eq!(clock.time_of_deadline(end, at(1_000)), at(8_000));
+        assert!(!clock.has_reached(end, at(7_999)) && clock.has_reached(end, at(8_000)));
+        clock.adjust(at(2_000), ClockDirection::Forward, Duration::from_secs(4), None);
+        assert_eq!(clock.time_of_deadline(end, at(2_000)), at(4_000));
         // A client that begins to wait afterwards does not notice.
-        assert_eq!(clock.when(clock.lease_end(at(2_000), at(9_000)), at(2_000)), at(9_000));
+        assert_eq!(
+            clock.time_of_deadline(clock.lease_deadline(at(2_000), at(9_000)), at(2_000)),
+            at(9_000)
+        );
     }
 
     #[test]
     fn a_client_whose_clock_runs_slowly_finds_the_end_of_its_lease_by_asking_again() {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut clock = ClientClock::default();
-        let end = clock.lease_end(at(0), at(10_000));
-        clock.set(at(0), Direction::Back, Duration::from_secs(60), Some(Ppm::new(100_000)));
+        let end = clock.lease_deadline(at(0), at(10_000));
+        clock.adjust(
+            at(0),
+            ClockDirection::Backward,
+            Duration::from_secs(60),
+            Some(Ppm::new(100_000)),
+        );
         let mut now = at(0);
         let mut looks = 0;
-        while !clock.has_come(end, now) {
-            let next = clock.when(end, now);
+        while !clock.has_reached(end, now) {
+            let next = clock.time_of_deadline(end, now);
             assert!(next > now);
             (now, looks) = (next, looks + 1);
         }
@@ -215,17 +224,17 @@ mod tests {
         assert!(looks < 10);
     }
 
-    const USUAL: Ppm = Ppm::new(500);
+    const DEFAULT_SLEW_RATE: Ppm = Ppm::new(500);
 
     #[test]
     fn a_clock_that_is_slewed_gains_half_a_millisecond_a_second_until_it_is_right() {
         let mut clock = Clock::default();
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        clock.slew(at(1_000), Duration::from_millis(3), USUAL);
-        assert_eq!(clock.shows(at(1_000)), at(1_000));
-        assert_eq!(clock.shows(at(3_000)), at(3_001));
-        assert_eq!(clock.shows(at(7_000)), at(7_003));
-        assert_eq!(clock.shows(at(60_000)), at(60_003));
+        clock.slew(at(1_000), Duration::from_millis(3), DEFAULT_SLEW_RATE);
+        assert_eq!(clock.reading_at(at(1_000)), at(1_000));
+        assert_eq!(clock.reading_at(at(3_000)), at(3_001));
+        assert_eq!(clock.reading_at(at(7_000)), at(7_003));
+        assert_eq!(clock.reading_at(at(60_000)), at(60_003));
     }
 
     #[test]
@@ -237,11 +246,14 @@ mod tests {
             clock.slew(Time::from_micros(2_000_001), Duration::from_millis(2), rate);
             for micros in (1_300_000..20_000_000).step_by(997) {
                 let reading = Time::from_micros(micros);
-                let when = clock.when(reading);
-                assert!(clock.shows(when) >= reading, "{reading} is shown by {when}");
+                let when = clock.time_of_reading(reading);
+                assert!(clock.reading_at(when) >= reading, "{reading} is shown by {when}");
                 if when > Time::from_micros(2_000_001) {
                     let before = when - Duration::from_micros(1);
-                    assert!(clock.shows(before) < reading, "{reading} is not shown before {when}");
+                    assert!(
+                        clock.reading_at(before) < reading,
+                        "{reading} is not shown before {when}"
+                    );
                 }
             }
         }

@@ -2,11 +2,11 @@
 
 mod details;
 
-pub use details::{Ended, GaveUp, Refusal, Skip, Topic, Write};
+pub use details::{AbortReason, LockEndReason, MessageTopic, RejectReason, SkipReason, Write};
 use serde::Serialize;
 
 use super::clock::Ppm;
-use super::fault::{Direction, OutageForm, Route};
+use super::fault::{ClockDirection, OutageMode, Route};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
@@ -38,13 +38,13 @@ impl Event {
 #[serde(rename_all = "snake_case", rename_all_fields = "snake_case")]
 pub enum EventKind {
     /// A client asks for the lock. It does so again after each refusal.
-    Asked,
+    LockRequested,
     /// A client's try has failed, and it will ask again after `retry_in`.
-    Refused {
+    AcquireFailed {
         /// How many servers said yes.
-        won: u8,
+        grants: u8,
         /// How many servers answered at all.
-        answered: u8,
+        replies: u8,
         /// The delay before the next try.
         retry_in: Duration,
     },
@@ -58,24 +58,24 @@ pub enum EventKind {
         until: Time,
     },
     /// A client learns that its lease was renewed, which moves the end of the promise.
-    Extended {
+    Renewed {
         /// The new end of the promise.
         until: Time,
     },
     /// A client's promise is over. It need not notice.
-    PromiseOver,
+    LocalLeaseExpired,
     /// A client's library learns that the lock is lost.
-    LearnedLoss {
+    LossDetected {
         /// Whether the client asks its library about that. Only then its belief ends.
-        heeded: bool,
+        handled: bool,
         /// Whether the library concludes that from a timeout, and was not told by the service.
         assumed: bool,
     },
     /// A client's library says that it has lost touch with the service, so that nobody can tell
     /// whether the session still lives.
-    InDoubt,
+    SessionSuspended,
     /// It is in touch with the service again.
-    BackInTouch,
+    SessionResumed,
     /// A client has read the stored value and begins its work.
     Read {
         /// Whose value it read.
@@ -86,40 +86,40 @@ pub enum EventKind {
     /// A client stops doing anything.
     Paused {
         /// For how long.
-        length: Duration,
+        duration: Duration,
     },
     /// A client goes on.
-    Woke,
+    Resumed,
     /// A client dies.
     Crashed,
     /// A client looks at its clock and its lease. A bad result ends its belief.
-    Checked {
+    LeaseChecked {
         /// Whether the promise still stands.
-        good: bool,
+        valid: bool,
     },
     /// A client sends its write.
     WriteSent {
         /// The token it sends along.
         token: Option<Token>,
         /// The version of the value it has read.
-        base: Version,
+        base_version: Version,
     },
     /// A client learns what became of its write.
-    WriteAnswered {
+    WriteReplyReceived {
         /// Whether the storage took it.
         accepted: bool,
     },
     /// A client stops without knowing that it has written.
-    GaveUp {
+    Aborted {
         /// What made it stop.
-        why: GaveUp,
+        reason: AbortReason,
     },
     /// A client gives the lock back, which ends its belief and the promise.
     Releasing,
     /// A client has given back what it had, and begins again soon, since something went wrong.
-    StartedOver,
+    Retrying,
     /// A client goes on asking for a lock that cannot become free yet. These tries are left out.
-    KeepsAsking {
+    PollingSkipped {
         /// When its tries are simulated again.
         until: Time,
     },
@@ -129,40 +129,40 @@ pub enum EventKind {
         period: Period,
     },
     /// A client's timer for the scheduled job fires, and a new attempt begins.
-    Due {
+    JobDue {
         /// For which period.
         period: Period,
     },
     /// A client leaves out the job of a period.
-    Skipped {
+    JobSkipped {
         /// The period whose job it leaves out.
         period: Period,
         /// What kept it from the job.
-        why: Skip,
+        reason: SkipReason,
     },
     /// A client is done with its work, and puts off the release for its minimum hold.
-    Lingers {
+    ReleaseDeferred {
         /// Until when.
         until: Time,
     },
     /// A client's work stands still. Its library does not.
     Hung,
     /// Its work goes on.
-    Recovered,
+    HangEnded,
     /// A client is shut down in good order.
-    Stopped {
+    ShutDown {
         /// Whether it releases what it has.
         releases: bool,
     },
     /// A client's release has failed, and is not tried again.
     ReleaseFailed {
         /// Whether its library goes on renewing the lock, or keeps its connection open.
-        is_kept: bool,
+        keeps_lock: bool,
     },
     /// The service: it serves nobody.
     OutageBegan {
         /// What that does to requests and to locks.
-        form: OutageForm,
+        mode: OutageMode,
     },
     /// The service: it answers again.
     OutageEnded,
@@ -183,23 +183,23 @@ pub enum EventKind {
         token: Option<Token>,
     },
     /// The service: a client does not hold the lock any more.
-    Ended {
+    LockEnded {
         /// The holder until now.
         client: ClientId,
         /// What has ended its lock.
-        why: Ended,
+        reason: LockEndReason,
     },
     /// The service: nobody gets the lock for a while, since its last holder has failed.
-    HeldBack {
+    LockDelayBegan {
         /// Until when.
         until: Time,
     },
     /// The service: the session of a client that was still waiting is over.
-    WaiterGone {
+    WaiterRemoved {
         /// The client that waited.
         client: ClientId,
         /// What has ended its session.
-        why: Ended,
+        reason: LockEndReason,
     },
     /// A server: it was asked to release a lock that the client did not hold there.
     NothingToRelease {
@@ -207,14 +207,14 @@ pub enum EventKind {
         client: ClientId,
     },
     /// The service: a client has unlocked, and a connection of the pool still has the lock.
-    StaysLocked {
+    UnlockIneffective {
         /// The client that has unlocked.
         client: ClientId,
         /// Whether the unlock ran on another connection. Otherwise the lock was taken several times.
-        missed: bool,
+        wrong_connection: bool,
     },
     /// A server: a client has given the key of another one more time, and takes it for its own.
-    Prolonged {
+    RenewedByOther {
         /// Whose key it is.
         client: ClientId,
         /// Who has renewed it.
@@ -228,19 +228,19 @@ pub enum EventKind {
         value: LockValue,
     },
     /// One of several servers: the key is gone.
-    KeyGone {
+    KeyRemoved {
         /// Whose it was.
         client: ClientId,
         /// What has removed it.
-        why: Ended,
+        reason: LockEndReason,
     },
     /// A server: its clock steps forward.
-    Jumped {
+    ServerClockJumped {
         /// How far.
         by: Duration,
     },
     /// A server: its clock runs fast from now on, until it has gained something.
-    Slewed {
+    ServerClockSlewed {
         /// How much.
         by: Duration,
         /// How much too fast it runs.
@@ -248,9 +248,9 @@ pub enum EventKind {
         rate: Ppm,
     },
     /// A client's clock is set, stepped or slewed.
-    ClockSet {
+    ClientClockChanged {
         /// Which way.
-        to: Direction,
+        direction: ClockDirection,
         /// How far.
         by: Duration,
         /// By how much it runs too fast or too slow meanwhile, if it does not jump.
@@ -262,61 +262,60 @@ pub enum EventKind {
     /// The service: another leader answers from now on, and gives every session more time.
     LeaderElected,
     /// The service: a replica takes the place of the primary.
-    Promoted {
+    ReplicaPromoted {
         /// How far it is behind. It does not know of anything newer.
-        behind: Duration,
+        lag: Duration,
     },
     /// The service: the old primary lives on, and a client still talks to it.
-    LivesOn {
+    SplitBrainBegan {
         /// The client that stays with the old primary.
         client: ClientId,
         /// For how long, if not until the run ends.
-        length: Option<Duration>,
+        duration: Option<Duration>,
     },
     /// The service: the old primary is gone, and the client that talked to it talks to the new one.
-    SteppedDown {
+    SplitBrainEnded {
         /// The client that had stayed with it.
         client: ClientId,
     },
     /// The service: a replica that was promoted holds the lock for a client that has given it back,
     /// or whose lock had ended.
-    Remembered {
+    StaleLockRestored {
         /// The former holder.
         client: ClientId,
     },
     /// A server dies, and with it all that it knows.
     ServerDown {
         /// For how long, if not for ever.
-        down: Option<Duration>,
+        downtime: Option<Duration>,
     },
     /// A server that knows nothing takes part again.
     ServerUp,
     /// A client and a server, or all of them, cannot talk any more. The actor is the client.
-    CutOff {
+    Partitioned {
         /// The other end.
         server: Option<ServerId>,
         /// For how long, if not until the run ends.
-        length: Option<Duration>,
+        duration: Option<Duration>,
     },
     /// They can talk again.
-    Reconnected {
+    PartitionHealed {
         /// The other end.
         server: Option<ServerId>,
     },
     /// A message from a client, or to it, is held up on its way or lost. A write that is only late
     /// is not reported here: it shows when it arrives.
-    Delayed {
+    MessageDelayed {
         /// Which way it goes.
-        #[serde(rename = "way")]
         route: Route,
         /// What it is about.
-        topic: Topic,
+        topic: MessageTopic,
         /// For how long it is held up, if it is not lost.
         by: Option<Duration>,
     },
     /// The storage: a write has arrived and waits, since the service does not answer the question
     /// whether its token is still good.
-    WriteWaits {
+    WriteBlocked {
         /// Whose write.
         client: ClientId,
     },
@@ -332,47 +331,47 @@ pub enum EventKind {
         /// The write.
         write: Write,
         /// What the check has found.
-        why: Refusal,
+        reason: RejectReason,
     },
 }
 
 impl EventKind {
     /// Whether the client that acts leaves its last attempt behind.
     pub fn begins_attempt(&self) -> bool {
-        matches!(self, EventKind::StartedOver | EventKind::Due { .. })
+        matches!(self, EventKind::Retrying | EventKind::JobDue { .. })
     }
 
     /// Whether the client that acts stops believing that it holds the lock.
     pub(crate) fn ends_belief(&self) -> bool {
         matches!(
             self,
-            EventKind::LearnedLoss { heeded: true, .. }
-                | EventKind::Checked { good: false }
-                | EventKind::GaveUp { .. }
+            EventKind::LossDetected { handled: true, .. }
+                | EventKind::LeaseChecked { valid: false }
+                | EventKind::Aborted { .. }
                 | EventKind::Releasing
-                | EventKind::Lingers { .. }
-                | EventKind::Stopped { .. }
+                | EventKind::ReleaseDeferred { .. }
+                | EventKind::ShutDown { .. }
                 | EventKind::Crashed
         )
     }
 
     /// The client that still talks to the old primary after a replica has taken its place.
-    pub fn left_behind(&self) -> Option<ClientId> {
+    pub fn client_on_old_primary(&self) -> Option<ClientId> {
         match self {
-            EventKind::LivesOn { client, .. } => Some(*client),
+            EventKind::SplitBrainBegan { client, .. } => Some(*client),
             _ => None,
         }
     }
 
     /// Whether the client that acts may not rely on the lock any longer, or is dead and cannot.
-    pub(crate) fn ends_promise(&self) -> bool {
+    pub(crate) fn ends_local_lease(&self) -> bool {
         matches!(
             self,
-            EventKind::PromiseOver
+            EventKind::LocalLeaseExpired
                 | EventKind::Releasing
-                | EventKind::Lingers { .. }
+                | EventKind::ReleaseDeferred { .. }
                 | EventKind::Crashed
-                | EventKind::Stopped { releases: false }
+                | EventKind::ShutDown { releases: false }
         )
     }
 }
@@ -384,7 +383,7 @@ pub trait Observer {
 
     /// Takes note of a fault that begins now, whether anything comes of it or not. Faults are
     /// counted from 0, in the order of [`Setup::faults`](super::Setup::faults).
-    fn fault_begins(&mut self, _number: usize, _at: Time) {}
+    fn on_fault_start(&mut self, _number: usize, _at: Time) {}
 }
 
 impl Observer for Vec<Event> {

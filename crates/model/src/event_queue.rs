@@ -8,17 +8,17 @@ use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
 
 /// A long lease that is renewed often leaves many stale timers. Above this length they are removed.
-const CROWDED: usize = 256;
+const COMPACTION_THRESHOLD: usize = 256;
 
 /// Something that is going to happen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Scheduled {
+pub enum ScheduledEvent {
     /// The fault with this number in the setup's list begins.
     FaultBegins(usize),
     /// A fault of this kind ends on a target.
     FaultEnds(FaultKind, Target),
     /// A message arrives.
-    Arrives(Envelope),
+    MessageArrives(Envelope),
     /// A server looks whether the lease or key of a client is over.
     LeaseCheck(ServerId, ClientId),
     /// The service looks whether its lock-delay is over.
@@ -29,19 +29,19 @@ pub enum Scheduled {
     ClientTimer(ClientId, Timer),
 }
 
-impl Scheduled {
+impl ScheduledEvent {
     /// Whether it is about the end of a lease. Of equal ones, only the newest has an effect.
     fn is_lease_timer(&self) -> bool {
         matches!(
             self,
-            Scheduled::LeaseCheck(..)
-                | Scheduled::ClientTimer(
+            ScheduledEvent::LeaseCheck(..)
+                | ScheduledEvent::ClientTimer(
                     _,
-                    Timer::PromiseOver
-                        | Timer::LeaseOver
-                        | Timer::Doubt
-                        | Timer::GiveUp
-                        | Timer::Deadline
+                    Timer::LocalLeaseExpiry
+                        | Timer::AdjustedLeaseExpiry
+                        | Timer::SuspendSession
+                        | Timer::SessionTimeout
+                        | Timer::RenewDeadline
                 )
         )
     }
@@ -49,17 +49,17 @@ impl Scheduled {
     /// Faults come first within a microsecond, then the nodes in their order.
     fn rank(&self) -> u64 {
         let node = match *self {
-            Scheduled::FaultBegins(_) | Scheduled::FaultEnds(..) => return 0,
-            Scheduled::Arrives(envelope) => envelope.to,
-            Scheduled::LeaseCheck(server, _) => Node::Server(server),
-            Scheduled::LockDelayCheck => Node::Server(ServerId::FIRST),
-            Scheduled::PeriodBegins(_) => Node::Storage,
-            Scheduled::ClientTimer(client, _) => Node::Client(client),
+            ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => return 0,
+            ScheduledEvent::MessageArrives(envelope) => envelope.to,
+            ScheduledEvent::LeaseCheck(server, _) => Node::Server(server),
+            ScheduledEvent::LockDelayCheck => Node::Server(ServerId::FIRST),
+            ScheduledEvent::PeriodBegins(_) => Node::Storage,
+            ScheduledEvent::ClientTimer(client, _) => Node::Client(client),
         };
         match node {
             Node::Server(server) => u64::from(server.number()),
-            Node::Storage => u64::from(ServerId::MOST) + 1,
-            Node::Client(client) => u64::from(ServerId::MOST) + 2 + client.index() as u64,
+            Node::Storage => u64::from(ServerId::MAX) + 1,
+            Node::Client(client) => u64::from(ServerId::MAX) + 2 + client.index() as u64,
         }
     }
 }
@@ -70,43 +70,43 @@ impl Scheduled {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Timer {
     /// It is time to ask for the lock, for the first time or again.
-    Ask,
+    Acquire,
     /// The work is done, if nothing stopped it meanwhile.
     WorkDone,
     /// The write is to be sent.
     SendWrite,
     /// The promise may be over.
-    PromiseOver,
+    LocalLeaseExpiry,
     /// By the client's own clock, which was set, its lease may be over.
-    LeaseOver,
+    AdjustedLeaseExpiry,
     /// It is time for the next renewal, or to repeat one that was not answered.
     Renew,
     /// The client stops waiting for answers to the round of questions that it sent at this time.
-    RoundOver(Time),
+    RequestTimeout(Time),
     /// It is time to connect to the service again.
     Reconnect,
     /// The client's library may have lost touch with the service.
-    Doubt,
+    SuspendSession,
     /// It may be time to assume that the session is lost.
-    GiveUp,
+    SessionTimeout,
     /// A holder may have tried to renew for as long as its deadline allows.
-    Deadline,
+    RenewDeadline,
     /// The scheduled job of this period is due.
-    Due(Period),
+    JobDue(Period),
     /// The minimum hold is over.
-    HoldOver,
+    MinHoldElapsed,
     /// A release that was not answered is to be repeated.
-    RepeatRelease,
+    RetryRelease,
     /// The connection to the storage has broken before an answer came.
-    Unanswered,
+    StorageTimeout,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Entry {
     at: Time,
     /// Its place among what happens at the same time: by who handles it, then by order of creation.
-    place: u64,
-    what: Scheduled,
+    order: u64,
+    event: ScheduledEvent,
 }
 
 /// The queue of happenings: by time, then by who handles them, then by order of creation.
@@ -114,7 +114,7 @@ struct Entry {
 pub struct EventQueue {
     /// The latest first, so that what comes next is taken from the end.
     entries: Vec<Entry>,
-    made: u32,
+    sequence: u32,
 }
 
 /// Hashes what is to happen, and the order in which it was planned, which decides what comes first
@@ -122,8 +122,8 @@ pub struct EventQueue {
 impl Hash for EventQueue {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for entry in &self.entries {
-            let older = self.entries.iter().filter(|other| other.place < entry.place).count();
-            (entry.at, older, entry.what).hash(state);
+            let older = self.entries.iter().filter(|other| other.order < entry.order).count();
+            (entry.at, older, entry.event).hash(state);
         }
         self.entries.len().hash(state);
     }
@@ -131,48 +131,48 @@ impl Hash for EventQueue {
 
 impl EventQueue {
     /// Plans a happening.
-    pub fn schedule(&mut self, at: Time, what: Scheduled) {
+    pub fn schedule(&mut self, at: Time, event: ScheduledEvent) {
         if at == Time::NEVER {
             return;
         }
-        if self.entries.len() > CROWDED && what.is_lease_timer() {
-            self.cancel(|older| *older == what);
+        if self.entries.len() > COMPACTION_THRESHOLD && event.is_lease_timer() {
+            self.cancel(|older| *older == event);
         }
-        self.made += 1;
-        let place = what.rank() << u32::BITS | u64::from(self.made);
-        self.insert(Entry { at, place, what });
+        self.sequence += 1;
+        let order = event.rank() << u32::BITS | u64::from(self.sequence);
+        self.insert(Entry { at, order, event });
     }
 
     /// Takes out what happens next, and when.
-    pub fn next(&mut self) -> Option<(Time, Scheduled)> {
-        self.entries.pop().map(|entry| (entry.at, entry.what))
+    pub fn pop(&mut self) -> Option<(Time, ScheduledEvent)> {
+        self.entries.pop().map(|entry| (entry.at, entry.event))
     }
 
     /// All that is to happen, the earliest first.
-    pub fn iter(&self) -> impl ExactSizeIterator<Item = (Time, &Scheduled)> {
-        self.entries.iter().rev().map(|entry| (entry.at, &entry.what))
+    pub fn iter(&self) -> impl ExactSizeIterator<Item = (Time, &ScheduledEvent)> {
+        self.entries.iter().rev().map(|entry| (entry.at, &entry.event))
     }
 
     /// When something happens next.
-    pub fn next_at(&self) -> Option<Time> {
+    pub fn next_time(&self) -> Option<Time> {
         self.entries.last().map(|entry| entry.at)
     }
 
     /// Whether something of a kind is to happen at the time of what happens next.
-    pub fn has_next(&self, is: impl Fn(&Scheduled) -> bool) -> bool {
-        let next = self.entries.iter().rev().take_while(|entry| Some(entry.at) == self.next_at());
-        next.map(|entry| &entry.what).any(is)
+    pub fn any_at_next_time(&self, is: impl Fn(&ScheduledEvent) -> bool) -> bool {
+        let next = self.entries.iter().rev().take_while(|entry| Some(entry.at) == self.next_time());
+        next.map(|entry| &entry.event).any(is)
     }
 
     /// When something of a kind is to happen first.
-    pub fn time_of(&self, is: impl Fn(&Scheduled) -> bool) -> Option<Time> {
-        self.entries.iter().rfind(|entry| is(&entry.what)).map(|entry| entry.at)
+    pub fn first_time_of(&self, is: impl Fn(&ScheduledEvent) -> bool) -> Option<Time> {
+        self.entries.iter().rfind(|entry| is(&entry.event)).map(|entry| entry.at)
     }
 
     /// Moves something of a kind from the time `from` to the time `to`. Within its new microsecond,
     /// it gets the place that it would have if it had been planned for that time at first.
-    pub fn move_to(&mut self, from: Time, to: Time, is: impl Fn(&Scheduled) -> bool) {
-        let found = self.entries.iter().rposition(|entry| entry.at == from && is(&entry.what));
+    pub fn reschedule(&mut self, from: Time, to: Time, is: impl Fn(&ScheduledEvent) -> bool) {
+        let found = self.entries.iter().rposition(|entry| entry.at == from && is(&entry.event));
         if let Some(index) = found {
             let entry = self.entries.remove(index);
             self.insert(Entry { at: to, ..entry });
@@ -180,13 +180,13 @@ impl EventQueue {
     }
 
     /// Cancels everything of a kind.
-    pub fn cancel(&mut self, is: impl Fn(&Scheduled) -> bool) {
-        self.entries.retain(|entry| !is(&entry.what));
+    pub fn cancel(&mut self, is: impl Fn(&ScheduledEvent) -> bool) {
+        self.entries.retain(|entry| !is(&entry.event));
     }
 
     fn insert(&mut self, entry: Entry) {
         // Most things are planned for soon, so the place is looked for from the end.
-        let key = |entry: &Entry| (entry.at, entry.place);
+        let key = |entry: &Entry| (entry.at, entry.order);
         let later = self.entries.iter().rposition(|other| key(other) > key(&entry));
         self.entries.insert(later.map_or(0, |index| index + 1), entry);
     }
@@ -199,22 +199,22 @@ mod tests {
     #[test]
     fn within_a_microsecond_faults_come_first_then_servers_then_clients_then_the_older() {
         let at = Time::from_micros(5);
-        let timer = |client, timer| Scheduled::ClientTimer(client, timer);
-        let server = Scheduled::LeaseCheck(ServerId::FIRST, ClientId::A);
+        let timer = |client, timer| ScheduledEvent::ClientTimer(client, timer);
+        let server = ScheduledEvent::LeaseCheck(ServerId::FIRST, ClientId::A);
         let in_order = [
-            Scheduled::FaultBegins(0),
+            ScheduledEvent::FaultBegins(0),
             server,
             timer(ClientId::A, Timer::Renew),
-            timer(ClientId::A, Timer::Ask),
-            timer(ClientId::B, Timer::Ask),
+            timer(ClientId::A, Timer::Acquire),
+            timer(ClientId::B, Timer::Acquire),
         ];
         let mut event_queue = EventQueue::default();
         for shuffled in [4, 2, 3, 1, 0] {
             event_queue.schedule(at, in_order[shuffled]);
         }
         event_queue.schedule(Time::ZERO, timer(ClientId::B, Timer::SendWrite));
-        let taken: Vec<Scheduled> =
-            std::iter::from_fn(|| event_queue.next()).map(|(_, what)| what).collect();
+        let taken: Vec<ScheduledEvent> =
+            std::iter::from_fn(|| event_queue.pop()).map(|(_, what)| what).collect();
         assert_eq!(taken[0], timer(ClientId::B, Timer::SendWrite));
         assert_eq!(taken[1..], in_order);
     }

@@ -7,7 +7,7 @@ use std::fmt;
 use std::ops::Deref;
 
 use serde::Serialize;
-pub use table::{FaultKind, OutageForm};
+pub use table::{FaultKind, OutageMode};
 
 use super::node::{ClientId, Node, ServerId};
 use super::time::{Duration, Time};
@@ -61,7 +61,7 @@ impl Target {
     }
 
     /// The node that suffers the fault. The first server stands for the whole service.
-    pub fn victim(self) -> Node {
+    pub fn affected_node(self) -> Node {
         self.client().map_or(Node::Server(self.server().unwrap_or(ServerId::FIRST)), Node::Client)
     }
 
@@ -86,7 +86,7 @@ pub enum Extent {
 
 impl Extent {
     /// How long it lasts, if it ends after a set time.
-    pub fn length(self) -> Option<Duration> {
+    pub fn duration(self) -> Option<Duration> {
         if let Extent::For(length) = self { Some(length) } else { None }
     }
 
@@ -109,13 +109,13 @@ impl Extent {
     }
 
     /// Whether both differ in their number at the most.
-    pub fn is_like(self, other: Extent) -> bool {
+    pub fn is_same_variant(self, other: Extent) -> bool {
         self.with_amount(Duration::ZERO) == other.with_amount(Duration::ZERO)
     }
 }
 
 impl Fault {
-    /// A fault at the beginning of a run. [`Fault::starting`] moves it.
+    /// A fault at the beginning of a run. [`Fault::with_start`] moves it.
     pub const fn new(kind: FaultKind, target: Target, extent: Extent) -> Fault {
         Fault { kind, target, start: Start::At(Time::ZERO), extent }
     }
@@ -132,12 +132,12 @@ impl Fault {
 
     /// An outage in which requests hang, at the beginning of a run.
     pub const fn outage(length: Duration) -> Fault {
-        OutageForm::Hang.lasting(length)
+        OutageMode::Hang.to_fault(length)
     }
 
     /// The same fault with another start.
     #[must_use]
-    pub fn starting(self, start: Start) -> Fault {
+    pub fn with_start(self, start: Start) -> Fault {
         Fault { start, ..self }
     }
 
@@ -148,12 +148,12 @@ impl Fault {
     }
 
     /// How long it lasts; zero unless it ends after a set time.
-    pub fn length(&self) -> Duration {
-        self.extent.length().unwrap_or_default()
+    pub fn duration(&self) -> Duration {
+        self.extent.duration().unwrap_or_default()
     }
 
     /// Whether both are of one kind and hit the same.
-    pub fn is_like(&self, other: &Fault) -> bool {
+    pub fn has_same_kind_and_target(&self, other: &Fault) -> bool {
         (self.kind, self.target) == (other.kind, other.target)
     }
 }
@@ -161,11 +161,11 @@ impl Fault {
 /// Which way a clock is set.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Direction {
+pub enum ClockDirection {
     /// It shows a later time than before.
-    Ahead,
+    Forward,
     /// It shows an earlier time than before.
-    Back,
+    Backward,
 }
 
 /// The way of a message between a client and a lock server or the storage. If no lock server is
@@ -226,21 +226,21 @@ enumerable! {
 
 impl Start {
     /// As soon as a client first gets to a point of its job.
-    pub const fn on(client: ClientId, anchor: Anchor) -> Start {
+    pub const fn at_anchor(client: ClientId, anchor: Anchor) -> Start {
         Start::After { client, anchor, offset: Duration::ZERO }
     }
 }
 
-/// At most [`FaultList::MOST`] faults, in the order in which they were added.
+/// At most [`FaultList::MAX`] faults, in the order in which they were added.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct FaultList {
-    list: [Fault; FaultList::MOST],
+    list: [Fault; FaultList::MAX],
     len: usize,
 }
 
 impl FaultList {
     /// How many faults there can be at the most.
-    pub const MOST: usize = 16;
+    pub const MAX: usize = 16;
 
     /// A list of these faults. `None` if they are too many.
     pub fn of(faults: impl IntoIterator<Item = Fault>) -> Option<FaultList> {
@@ -282,13 +282,13 @@ impl fmt::Debug for FaultList {
 
 impl Default for FaultList {
     fn default() -> FaultList {
-        FaultList { list: [Fault::outage(Duration::ZERO); FaultList::MOST], len: 0 }
+        FaultList { list: [Fault::outage(Duration::ZERO); FaultList::MAX], len: 0 }
     }
 }
 
 impl<const N: usize> From<[Fault; N]> for FaultList {
     fn from(faults: [Fault; N]) -> FaultList {
-        const { assert!(N <= FaultList::MOST) };
+        const { assert!(N <= FaultList::MAX) };
         let mut list = FaultList { len: N, ..FaultList::default() };
         list.list[..N].copy_from_slice(&faults);
         list

@@ -8,7 +8,6 @@ mod enumerable;
 mod event;
 mod event_queue;
 mod fault;
-mod judge;
 pub mod limits;
 mod liveness;
 mod message;
@@ -16,6 +15,7 @@ mod monitor;
 mod network;
 mod node;
 mod outcome;
+mod outcome_tracker;
 mod property;
 mod protocol;
 mod random;
@@ -29,32 +29,35 @@ mod what_if;
 mod workload;
 mod world;
 
-pub use budget::Budget;
+pub use budget::StepBudget;
 pub use clock::Ppm;
-pub use event::{Ended, Event, EventKind, GaveUp, Observer, Refusal, Skip, Topic, Write};
-pub use fault::table::{FaultRules, Frequency, TargetKind, Trial};
-pub use fault::{
-    Anchor, Direction, Extent, Fault, FaultKind, FaultList, OutageForm, Route, Start, Target,
+pub use event::{
+    AbortReason, Event, EventKind, LockEndReason, MessageTopic, Observer, RejectReason, SkipReason,
+    Write,
 };
-pub use judge::Judge;
-pub use monitor::{Monitor, Status};
+pub use fault::table::{FaultRules, SearchExtent, SearchTier, TargetKind};
+pub use fault::{
+    Anchor, ClockDirection, Extent, Fault, FaultKind, FaultList, OutageMode, Route, Start, Target,
+};
+pub use monitor::{MonitorStatus, PropertyMonitor};
 pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
-pub use outcome::{Ending, Guarantee, Outcome, RunEnd};
+pub use outcome::{Outcome, RunEnd, RunEndReason, StorageGuarantee};
+pub use outcome_tracker::OutcomeTracker;
 pub use property::{Amount, OutcomeClass, Proof, Property};
 pub use protocol::{
-    ClientRules, Connection, ConnectionRules, Deadline, KeyClientRules, KeyRules, Polling,
+    ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules, PollingPolicy,
     Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, SessionClientRules, SessionRules,
-    Since,
+    SilenceTimeout, TimeoutOrigin,
 };
-pub use random::SLOWEST_SEED;
+pub use random::WORST_BACKOFF_SEED;
 pub use service::{
-    Chubby, Consul, Etcd, Failover, Kubernetes, LeaseClock, Postgres, Profile, Redis, Redlock,
-    RenewalInterval, Service, ServiceKind, ShedLock, ZooKeeper,
+    Chubby, Consul, Etcd, FailoverMode, Kubernetes, LeaseClock, Postgres, Redis, Redlock,
+    RenewalInterval, Service, ServiceKind, ServiceProfile, ShedLock, ZooKeeper,
 };
 pub use setup::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
-pub use storage::{Check, Policy};
+pub use storage::{StorageCheck, StorageCheckKind};
 pub use time::{Duration, Time};
 pub use trace::{Recording, Span, SpanKind, Trace};
 pub use what_if::WhatIf;
-pub use workload::{Release, Unlock, Workload, WorkloadKind};
-pub use world::{Activity, InjectionPoint, Onset, World};
+pub use workload::{ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
+pub use world::{ActiveNodes, InjectionEffect, InjectionPoint, World};

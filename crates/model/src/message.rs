@@ -1,6 +1,6 @@
 //! The messages that clients, lock servers and the storage send to each other.
 
-use super::event::{Topic, Write};
+use super::event::{MessageTopic, Write};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
 use super::time::Time;
 
@@ -23,14 +23,14 @@ pub enum Message {
         /// What it asks.
         request: Request,
         /// When it asked; the answer repeats it.
-        asked: Time,
+        sent_at: Time,
     },
     /// A lock server answers a client.
     Reply {
         /// The answer.
         reply: Reply,
         /// When the client asked.
-        asked: Time,
+        request_sent_at: Time,
     },
     /// A lock server tells a waiting client that the one before it in the queue is gone.
     PredecessorGone,
@@ -46,7 +46,7 @@ pub enum Message {
         attempt: Attempt,
     },
     /// The storage answers.
-    Value {
+    ReadReply {
         /// The attempt that has read.
         attempt: Attempt,
         /// Who wrote the stored value; nobody, if it is still empty.
@@ -57,7 +57,7 @@ pub enum Message {
     /// A client writes to the storage.
     Write(Write),
     /// The storage answers.
-    WriteAnswer {
+    WriteReply {
         /// Whether it took the write.
         accepted: bool,
     },
@@ -65,27 +65,31 @@ pub enum Message {
 
 impl Message {
     /// What it is about.
-    pub fn topic(&self) -> Topic {
+    pub fn topic(&self) -> MessageTopic {
         match self {
             Message::Request { request, .. } => match request {
                 Request::Acquire(_)
                 | Request::Claim(..)
                 | Request::Confirm(_)
                 | Request::Get
-                | Request::Swap { renews: false, .. } => Topic::Request,
-                Request::Renew(_) | Request::Swap { renews: true, .. } => Topic::Renewal,
-                Request::Release(_) | Request::Close => Topic::Release,
+                | Request::CompareAndSwap { is_renewal: false, .. } => MessageTopic::Request,
+                Request::Renew(_) | Request::CompareAndSwap { is_renewal: true, .. } => {
+                    MessageTopic::Renewal
+                }
+                Request::Release(_) | Request::Close => MessageTopic::Release,
             },
             Message::Reply { reply, .. } => match reply {
-                Reply::Granted(_) | Reply::Swapped { renews: false, .. } => Topic::Grant,
-                Reply::Queued(_) | Reply::Refused | Reply::Record { .. } => Topic::Request,
-                Reply::Renewed { .. } | Reply::Swapped { renews: true, .. } => Topic::Renewal,
-                Reply::Lost | Reply::Unavailable | Reply::Stalled => Topic::News,
-                Reply::Released => Topic::Release,
+                Reply::Granted(_) | Reply::Swapped { is_renewal: false, .. } => MessageTopic::Grant,
+                Reply::Queued(_) | Reply::Denied | Reply::Record { .. } => MessageTopic::Request,
+                Reply::Renewed { .. } | Reply::Swapped { is_renewal: true, .. } => {
+                    MessageTopic::Renewal
+                }
+                Reply::Lost | Reply::Unavailable | Reply::Stalled => MessageTopic::Notification,
+                Reply::Released => MessageTopic::Release,
             },
-            Message::PredecessorGone | Message::ConnectionClosed => Topic::News,
-            Message::Read { .. } | Message::Value { .. } => Topic::Read,
-            Message::Write(_) | Message::WriteAnswer { .. } => Topic::Write,
+            Message::PredecessorGone | Message::ConnectionClosed => MessageTopic::Notification,
+            Message::Read { .. } | Message::ReadReply { .. } => MessageTopic::Read,
+            Message::Write(_) | Message::WriteReply { .. } => MessageTopic::Write,
         }
     }
 }
@@ -107,13 +111,13 @@ pub enum Request {
     /// To read the record.
     Get,
     /// To name the client in the record, if that has not changed.
-    Swap {
+    CompareAndSwap {
         /// The identity of the client's process.
         identity: LockValue,
         /// The version that it has seen.
         version: Version,
         /// Whether it thinks that it has the lock.
-        renews: bool,
+        is_renewal: bool,
     },
     /// The client's process has ended, and its kernel closes the connection.
     Close,
@@ -127,11 +131,11 @@ pub enum Reply {
     /// It has a place in the queue, and maybe the token that goes with it.
     Queued(Option<Token>),
     /// Somebody else has the key, and there is no queue.
-    Refused,
+    Denied,
     /// The session or key lives on.
     Renewed {
         /// Whether the client holds the lock, known to it or not.
-        holds: bool,
+        is_holder: bool,
     },
     /// There is no such session or key any more.
     Lost,
@@ -153,6 +157,6 @@ pub enum Reply {
         /// It rises whenever the holder changes.
         token: Token,
         /// As in the request.
-        renews: bool,
+        is_renewal: bool,
     },
 }

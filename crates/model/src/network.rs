@@ -20,7 +20,7 @@ pub struct Network {
     partitions: Vec<(ClientId, Option<ServerId>)>,
     /// The last arrival on each link that carried a message. Kept only with jitter, or once a
     /// message is late.
-    last: Vec<(Node, Node, Time)>,
+    last_arrivals: Vec<(Node, Node, Time)>,
     in_flight: u32,
 }
 
@@ -32,13 +32,13 @@ impl Network {
             jitter,
             message_faults: Vec::new(),
             partitions: Vec::new(),
-            last: Vec::new(),
+            last_arrivals: Vec::new(),
             in_flight: 0,
         }
     }
 
     /// Whether messages are on their way.
-    pub fn is_quiet(&self) -> bool {
+    pub fn is_idle(&self) -> bool {
         self.in_flight == 0
     }
 
@@ -48,10 +48,10 @@ impl Network {
         &mut self,
         client: ClientId,
         route: Route,
-        by: Option<Duration>,
+        delay: Option<Duration>,
         servers: u8,
     ) {
-        let left = match route {
+        let remaining_targets = match route {
             Route::ToStorage | Route::FromStorage => 1,
             Route::ToService(Some(server)) | Route::FromService(Some(server)) => {
                 1 << server.index()
@@ -59,8 +59,14 @@ impl Network {
             Route::ToService(None) | Route::FromService(None) => (1 << servers) - 1,
         };
         // A write that is late shows when it arrives.
-        let is_told = by.is_some_and(|by| by.is_zero() || route == Route::ToStorage);
-        self.message_faults.push(MessageFault { client, route, by, is_told, left });
+        let is_reported = delay.is_some_and(|by| by.is_zero() || route == Route::ToStorage);
+        self.message_faults.push(MessageFault {
+            client,
+            route,
+            delay,
+            is_reported,
+            remaining_targets,
+        });
     }
 
     /// Whether faults wait for a message.
@@ -70,26 +76,26 @@ impl Network {
 
     /// The fault that a message meets when it is sent. The delays of several faults add up.
     pub fn take_fault(&mut self, envelope: &Envelope) -> Option<MessageFault> {
-        if self.is_partitioned(envelope) {
+        if self.is_dropped_by_partition(envelope) {
             return None;
         }
         let mut met: Option<MessageFault> = None;
         self.message_faults.retain_mut(|fault| {
-            let caught = fault.left & fault.place_of(envelope);
+            let caught = fault.remaining_targets & fault.target_bit(envelope);
             if caught == 0 {
                 return true;
             }
             met = Some(match met {
                 Some(other) => MessageFault {
-                    by: other.by.zip(fault.by).map(|(one, other)| one + other),
-                    is_told: other.is_told && fault.is_told,
+                    delay: other.delay.zip(fault.delay).map(|(one, other)| one + other),
+                    is_reported: other.is_reported && fault.is_reported,
                     ..*fault
                 },
                 None => *fault,
             });
-            fault.is_told = true;
-            fault.left &= !caught;
-            fault.left != 0
+            fault.is_reported = true;
+            fault.remaining_targets &= !caught;
+            fault.remaining_targets != 0
         });
         met
     }
@@ -111,18 +117,18 @@ impl Network {
         !self.partitions.contains(&(client, server))
     }
 
-    fn is_partitioned(&self, envelope: &Envelope) -> bool {
+    fn is_dropped_by_partition(&self, envelope: &Envelope) -> bool {
         let (Node::Client(client), Node::Server(server)) = (match (envelope.from, envelope.to) {
             (from @ Node::Server(_), to) => (to, from),
             ends => ends,
         }) else {
             return false;
         };
-        self.is_cut(client, server)
+        self.is_partitioned(client, server)
     }
 
     /// Whether a client and a server cannot talk.
-    pub fn is_cut(&self, client: ClientId, server: ServerId) -> bool {
+    pub fn is_partitioned(&self, client: ClientId, server: ServerId) -> bool {
         self.partitions
             .iter()
             .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
@@ -137,26 +143,28 @@ impl Network {
         delay: Duration,
         random: &mut Random,
     ) -> Option<Time> {
-        if self.is_partitioned(envelope) {
+        if self.is_dropped_by_partition(envelope) {
             return None;
         }
         self.in_flight += 1;
-        let arrival = now + self.latency + random.up_to(self.jitter) + delay;
+        let arrival = now + self.latency + random.duration_up_to(self.jitter) + delay;
         // A client sends nothing after its write until that is answered.
         let is_late_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
-        let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last.is_empty();
+        let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
         if is_late_write || is_in_order {
             return Some(arrival);
         }
-        let link =
-            self.last.iter_mut().find(|(from, to, _)| (*from, *to) == (envelope.from, envelope.to));
+        let link = self
+            .last_arrivals
+            .iter_mut()
+            .find(|(from, to, _)| (*from, *to) == (envelope.from, envelope.to));
         let arrival = match link {
             Some((_, _, last)) => {
                 *last = arrival.max(*last);
                 *last
             }
             None => {
-                self.last.push((envelope.from, envelope.to, arrival));
+                self.last_arrivals.push((envelope.from, envelope.to, arrival));
                 arrival
             }
         };
@@ -164,9 +172,9 @@ impl Network {
     }
 
     /// Ends the way of a message. Returns whether it gets through.
-    pub fn arrive(&mut self, envelope: &Envelope) -> bool {
+    pub fn deliver(&mut self, envelope: &Envelope) -> bool {
         self.in_flight = self.in_flight.saturating_sub(1);
-        !self.is_partitioned(envelope)
+        !self.is_dropped_by_partition(envelope)
     }
 }
 
@@ -178,16 +186,16 @@ pub struct MessageFault {
     /// Which way the message goes.
     pub route: Route,
     /// How much later it arrives, if it does.
-    pub by: Option<Duration>,
+    pub delay: Option<Duration>,
     /// Whether the observer has been told, or need not be.
-    pub is_told: bool,
+    pub is_reported: bool,
     /// One bit for each lock server whose message is still to come; the first one for the storage.
-    left: u8,
+    remaining_targets: u8,
 }
 
 impl MessageFault {
     /// The bit for a message that goes this way, or 0 for any other.
-    fn place_of(&self, envelope: &Envelope) -> u8 {
+    fn target_bit(&self, envelope: &Envelope) -> u8 {
         let (start, end) = match self.route {
             Route::ToStorage | Route::ToService(_) => (envelope.from, envelope.to),
             Route::FromStorage | Route::FromService(_) => (envelope.to, envelope.from),

@@ -15,11 +15,11 @@ impl ClientId {
     /// The client that asks second.
     pub const B: ClientId = ClientId(1);
     /// How many clients a run can have at the most.
-    pub const MOST: usize = 5;
+    pub const MAX: usize = 5;
 
-    /// The first `count` clients, at most [`ClientId::MOST`].
+    /// The first `count` clients, at most [`ClientId::MAX`].
     pub fn first(count: usize) -> impl Iterator<Item = ClientId> {
-        (0..count.min(ClientId::MOST) as u8).map(ClientId)
+        (0..count.min(ClientId::MAX) as u8).map(ClientId)
     }
 
     /// 0 for A, 1 for B, and so on.
@@ -83,7 +83,7 @@ impl ServerId {
     /// The only server, or the first of several.
     pub const FIRST: ServerId = ServerId(0);
     /// How many servers a run can have at the most.
-    pub const MOST: u8 = 7;
+    pub const MAX: u8 = 7;
 
     /// The first `count` servers.
     pub fn first(count: u8) -> impl Iterator<Item = ServerId> {

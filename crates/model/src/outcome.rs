@@ -12,7 +12,7 @@ use super::time::{Duration, Time};
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 pub struct Outcome {
     /// Who wrote the value that is stored in the end.
-    #[serde(serialize_with = "stored")]
+    #[serde(serialize_with = "serialize_stored")]
     pub stored: Option<ClientId>,
     /// How many writes the storage accepted.
     pub accepted: u32,
@@ -42,9 +42,9 @@ pub struct Outcome {
     pub stepdowns: u32,
     /// The longest time in which a live client wanted to work and nobody did.
     #[serde(rename = "idle_us")]
-    pub idle: Duration,
+    pub downtime: Duration,
     /// Why the run ended.
-    pub ending: Ending,
+    pub ending: RunEndReason,
     /// For how long two or more clients believed that they hold the lock.
     #[serde(rename = "overlap_us")]
     pub belief_overlap: Duration,
@@ -68,12 +68,12 @@ pub struct Outcome {
     pub unfinished: Vec<ClientId>,
     /// Whether the storage's check ruled a lost update out, whatever the timing.
     #[serde(skip)]
-    pub is_guarded: bool,
+    pub is_protected: bool,
 }
 
 /// When the storage's check rules a lost update out, or a duplicate of a scheduled job.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Guarantee {
+pub enum StorageGuarantee {
     /// Never. Tokens on writes alone let a late write in before the next holder has written.
     #[default]
     None,
@@ -83,7 +83,7 @@ pub enum Guarantee {
     Always,
 }
 
-fn stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::Error> {
+fn serialize_stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::Error> {
     match stored {
         Some(client) => to.collect_str(&format_args!("from {client}")),
         None => to.serialize_str("empty"),
@@ -94,13 +94,13 @@ impl Outcome {
     /// Whether a live client never got the lock, or nobody wrote.
     pub fn is_stuck(&self) -> bool {
         match self.ending {
-            Ending::Complete => {
+            RunEndReason::Complete => {
                 !self.waiting.is_empty()
                     || !self.dropped.is_empty()
                     || self.accepted + self.missed == 0
             }
-            Ending::Deadlock => true,
-            Ending::CutShort => false,
+            RunEndReason::Deadlock => true,
+            RunEndReason::Truncated => false,
         }
     }
 }
@@ -111,15 +111,15 @@ pub struct RunEnd {
     /// The time of its last step.
     pub at: Time,
     /// What has ended it.
-    pub ending: Ending,
+    pub ending: RunEndReason,
     /// Whether the workload [repeats](super::WorkloadKind::repeats).
     pub repeats: bool,
     /// The first period of a scheduled job that is not decided.
-    pub open_period: Option<Period>,
+    pub first_undecided_period: Option<Period>,
     /// Who waits for the lock for ever.
     pub waiting: Vec<ClientId>,
     /// What the storage's check guaranteed.
-    pub guarantee: Guarantee,
+    pub guarantee: StorageGuarantee,
     /// Who had got the lock and was not done.
     pub unfinished: Vec<ClientId>,
 }
@@ -127,12 +127,13 @@ pub struct RunEnd {
 /// Why a run ended.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Ending {
+pub enum RunEndReason {
     /// The workload is done, or it would only repeat itself.
     #[default]
     Complete,
     /// Work is left, and nothing that is pending lets anybody do it.
     Deadlock,
     /// The run reached its limit of steps or of time. The rest is not known.
-    CutShort,
+    #[serde(rename = "cut-short")]
+    Truncated,
 }

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::event::Observer as _;
-use super::judge::{Judge, Overlaps};
-use super::outcome::{Ending, Outcome};
+use super::outcome::{Outcome, RunEndReason};
+use super::outcome_tracker::{OutcomeTracker, Overlaps};
 use super::time::Duration;
 use super::trace::Trace;
 use super::workload::WorkloadKind;
@@ -36,7 +36,7 @@ enumerable! {
         /// The lock was held by a client that had died.
         HeldByDead,
         /// The storage refused a late write.
-        LateRefusal,
+        LateRejection,
         /// The storage refused a write that was not late.
         Conflict,
         /// The storage refused a write for its token or its idempotency key, late or not.
@@ -50,7 +50,7 @@ pub enum Amount {
     /// It happened so many times.
     Count(u32),
     /// It was so for this long.
-    Length(Duration),
+    Duration(Duration),
 }
 
 impl Property {
@@ -59,28 +59,28 @@ impl Property {
 
     /// How much of it there was in a run.
     pub fn amount(self, outcome: &Outcome) -> Amount {
-        use Amount::{Count, Length};
+        use Amount::{Count, Duration};
         match self {
             Property::LostUpdate => Count(outcome.lost_updates),
             Property::Overwritten => Count(outcome.overwritten),
             Property::Duplicate => Count(outcome.duplicates),
-            Property::WorkOverlap => Length(outcome.work_overlap),
-            Property::LeaseOverlap => Length(outcome.lease_overlap),
+            Property::WorkOverlap => Duration(outcome.work_overlap),
+            Property::LeaseOverlap => Duration(outcome.lease_overlap),
             Property::LateWrite => Count(outcome.late_accepted),
             Property::Stuck => Count(outcome.is_stuck().into()),
             Property::MissedJob => Count(outcome.missed),
             Property::Stepdown => Count(outcome.stepdowns),
-            Property::BeliefOverlap => Length(outcome.belief_overlap),
-            Property::HeldByDead => Length(outcome.held_by_dead),
-            Property::LateRefusal => Count(outcome.late_rejected),
+            Property::BeliefOverlap => Duration(outcome.belief_overlap),
+            Property::HeldByDead => Duration(outcome.held_by_dead),
+            Property::LateRejection => Count(outcome.late_rejected),
             Property::Conflict => Count(outcome.conflicts),
             Property::Fenced => Count(outcome.fenced + outcome.deduplicated),
         }
     }
 
     /// Whether it happened in a run.
-    pub fn is_in(self, outcome: &Outcome) -> bool {
-        !matches!(self.amount(outcome), Amount::Count(0) | Amount::Length(Duration::ZERO))
+    pub fn occurred_in(self, outcome: &Outcome) -> bool {
+        !matches!(self.amount(outcome), Amount::Count(0) | Amount::Duration(Duration::ZERO))
     }
 
     /// The class of a run in which nothing worse happens, and no check rules a loss out.
@@ -92,7 +92,7 @@ impl Property {
             Property::LeaseOverlap | Property::LateWrite => OutcomeClass::AtRisk,
             Property::Stuck => OutcomeClass::Stuck,
             Property::MissedJob | Property::Stepdown => OutcomeClass::Interrupted,
-            Property::LateRefusal | Property::Fenced => OutcomeClass::Protected,
+            Property::LateRejection | Property::Fenced => OutcomeClass::Protected,
             // An overwrite is a late write too, and is judged as one.
             Property::Overwritten
             | Property::BeliefOverlap
@@ -102,7 +102,7 @@ impl Property {
     }
 
     /// Its key among the proofs in JSON. `None`: no single event proves it.
-    pub fn proof_key(self) -> Option<&'static str> {
+    pub fn proof_json_key(self) -> Option<&'static str> {
         Some(match self {
             Property::LostUpdate => "lost_updates",
             Property::Overwritten => "overwritten",
@@ -113,14 +113,14 @@ impl Property {
             Property::Stepdown => "stepdowns",
             Property::BeliefOverlap => "overlap_us",
             Property::HeldByDead => "dead_us",
-            Property::LateRefusal => "late_rejected",
+            Property::LateRejection => "late_rejected",
             Property::Conflict => "conflicts",
             Property::Stuck | Property::MissedJob | Property::Fenced => return None,
         })
     }
 
     /// The worst that can happen in a workload.
-    pub fn worst(workload: WorkloadKind) -> Property {
+    pub fn worst_for(workload: WorkloadKind) -> Property {
         match workload {
             WorkloadKind::Update | WorkloadKind::Leader => Property::LostUpdate,
             WorkloadKind::Cron => Property::Duplicate,
@@ -140,7 +140,7 @@ impl Property {
             | Property::Stuck
             | Property::BeliefOverlap
             | Property::HeldByDead
-            | Property::LateRefusal
+            | Property::LateRejection
             | Property::Conflict
             | Property::Fenced => true,
         }
@@ -155,10 +155,10 @@ impl Property {
     fn gauge(self, so_far: &Outcome, now: Overlaps) -> u32 {
         match self.amount(so_far) {
             Amount::Count(count) => count,
-            Amount::Length(_) if self == Property::WorkOverlap => now.work.into(),
-            Amount::Length(_) if self == Property::LeaseOverlap => now.lease.into(),
-            Amount::Length(_) if self == Property::BeliefOverlap => now.belief.into(),
-            Amount::Length(_) => now.held_by_dead.into(),
+            Amount::Duration(_) if self == Property::WorkOverlap => now.work.into(),
+            Amount::Duration(_) if self == Property::LeaseOverlap => now.lease.into(),
+            Amount::Duration(_) if self == Property::BeliefOverlap => now.belief.into(),
+            Amount::Duration(_) => now.held_by_dead.into(),
         }
     }
 }
@@ -203,7 +203,7 @@ impl OutcomeClass {
     ];
 
     /// Whether real harm was done, and not only risked.
-    pub fn is_harmful(self) -> bool {
+    pub fn is_violation(self) -> bool {
         self < OutcomeClass::AtRisk
     }
 }
@@ -211,7 +211,7 @@ impl OutcomeClass {
 impl Outcome {
     /// The worst thing that happened. Nothing else classifies a run.
     pub fn class(&self) -> OutcomeClass {
-        let best = if self.ending == Ending::CutShort {
+        let best = if self.ending == RunEndReason::Truncated {
             OutcomeClass::Incomplete
         } else {
             OutcomeClass::Safe
@@ -227,8 +227,8 @@ impl Outcome {
 
     /// The class of each thing that happened.
     fn classes(&self) -> impl Iterator<Item = OutcomeClass> {
-        Property::ALL.iter().filter(|it| it.is_in(self)).map(|it| match it.severity() {
-            OutcomeClass::Concurrent | OutcomeClass::AtRisk if self.is_guarded => {
+        Property::ALL.iter().filter(|it| it.occurred_in(self)).map(|it| match it.severity() {
+            OutcomeClass::Concurrent | OutcomeClass::AtRisk if self.is_protected => {
                 OutcomeClass::Protected
             }
             class => class,
@@ -249,16 +249,17 @@ pub struct Proof {
 impl Trace {
     /// The properties of this run that events can prove, the worst first.
     pub fn proofs(&self) -> Vec<Proof> {
-        let found =
-            Property::ALL.iter().filter(|it| it.proof_key().is_some() && it.is_in(&self.outcome));
+        let found = Property::ALL
+            .iter()
+            .filter(|it| it.proof_json_key().is_some() && it.occurred_in(&self.outcome));
         let mut proofs: Vec<Proof> =
             found.map(|&property| Proof { property, events: Vec::new() }).collect();
-        let (mut judge, mut gauges) = (Judge::default(), vec![0; proofs.len()]);
+        let (mut judge, mut gauges) = (OutcomeTracker::default(), vec![0; proofs.len()]);
         for (index, &event) in self.events.iter().enumerate() {
             judge.observe(event);
             let overlaps = judge.overlaps();
             for (proof, gauge) in proofs.iter_mut().zip(&mut gauges) {
-                let now = proof.property.gauge(judge.so_far(), overlaps);
+                let now = proof.property.gauge(judge.partial_outcome(), overlaps);
                 if std::mem::replace(gauge, now) != now {
                     proof.events.push(index);
                 }

@@ -8,7 +8,7 @@ use rand_chacha::ChaCha8Rng;
 use super::time::Duration;
 
 /// With this seed, the first random wait of a run is at least 99.999 % of the longest one.
-pub const SLOWEST_SEED: u32 = 68_954;
+pub const WORST_BACKOFF_SEED: u32 = 68_954;
 
 /// A generator whose draws depend on the seed alone, natively as in WebAssembly: ChaCha with
 /// eight rounds, and only draws of a fixed width.
@@ -38,7 +38,7 @@ impl Random {
     }
 
     /// A length between zero and `most`, both included, each as likely.
-    pub fn up_to(&mut self, most: Duration) -> Duration {
+    pub fn duration_up_to(&mut self, most: Duration) -> Duration {
         if most.is_zero() {
             return most;
         }
@@ -46,7 +46,7 @@ impl Random {
     }
 
     /// Sixteen random bits.
-    pub fn bits(&mut self) -> u16 {
+    pub fn next_u16(&mut self) -> u16 {
         self.generator().random()
     }
 }
@@ -57,9 +57,10 @@ mod tests {
 
     #[test]
     fn the_slowest_seed_draws_the_longest_wait_first() {
-        let is_slow =
-            |&seed: &u32| Random::new(seed).up_to(Duration::from_secs(1)).as_micros() >= 999_990;
-        assert!(is_slow(&SLOWEST_SEED));
+        let is_slow = |&seed: &u32| {
+            Random::new(seed).duration_up_to(Duration::from_secs(1)).as_micros() >= 999_990
+        };
+        assert!(is_slow(&WORST_BACKOFF_SEED));
     }
 
     #[test]
@@ -67,14 +68,14 @@ mod tests {
         let mut random = Random::new(7);
         let second = Duration::from_secs(1);
         let drawn = [157_796, 167_989, 704_276].map(Duration::from_micros);
-        assert_eq!([(); 3].map(|()| random.up_to(second)), drawn);
-        assert_eq!(random.bits(), 15_075);
+        assert_eq!([(); 3].map(|()| random.duration_up_to(second)), drawn);
+        assert_eq!(random.next_u16(), 15_075);
     }
 
     #[test]
     fn a_draw_without_room_needs_no_generator() {
         let mut random = Random::new(7);
-        assert_eq!(random.up_to(Duration::ZERO), Duration::ZERO);
+        assert_eq!(random.duration_up_to(Duration::ZERO), Duration::ZERO);
         assert!(random.generator.is_none(), "nothing was drawn");
     }
 }

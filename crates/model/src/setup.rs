@@ -5,13 +5,13 @@ mod builder;
 use std::ops::Index;
 
 use super::clock::Ppm;
-use super::fault::table::Environment;
+use super::fault::table::FaultEnvironment;
 use super::fault::{Fault, FaultKind, FaultList, Target};
 use super::node::ClientId;
-use super::outcome::Guarantee;
-use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, answer_timeout};
-use super::service::{Profile, Service};
-use super::storage::Check;
+use super::outcome::StorageGuarantee;
+use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, reply_timeout};
+use super::service::{Service, ServiceProfile};
+use super::storage::StorageCheck;
 use super::time::{Duration, Time};
 use super::workload::Workload;
 
@@ -26,7 +26,7 @@ pub struct Setup {
     /// What clients do with the lock.
     pub workload: Workload,
     /// What the storage checks before it accepts a write.
-    pub check: Check,
+    pub check: StorageCheck,
     /// How each client behaves.
     pub clients: Clients,
     /// How their library deviates from the standard client of the service.
@@ -96,16 +96,16 @@ pub enum AbortPolicy {
 /// The clients of a run, from A on.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Clients {
-    all: [ClientSetup; ClientId::MOST],
+    all: [ClientSetup; ClientId::MAX],
     count: u8,
 }
 
 impl Clients {
-    /// So many clients, but at least 1 and at most [`ClientId::MOST`].
+    /// So many clients, but at least 1 and at most [`ClientId::MAX`].
     pub fn new(count: u8, client: impl Fn(ClientId) -> ClientSetup) -> Clients {
-        let mut all = [client(ClientId::A); ClientId::MOST];
+        let mut all = [client(ClientId::A); ClientId::MAX];
         ClientId::first(count.into()).skip(1).for_each(|id| all[id.index()] = client(id));
-        Clients { all, count: count.clamp(1, ClientId::MOST as u8) }
+        Clients { all, count: count.clamp(1, ClientId::MAX as u8) }
     }
 
     /// How many take part.
@@ -129,7 +129,7 @@ impl Index<ClientId> for Clients {
 
 impl Setup {
     /// The rules of the lock service.
-    pub fn profile(&self) -> Profile {
+    pub fn profile(&self) -> ServiceProfile {
         self.service.profile()
     }
 
@@ -161,12 +161,12 @@ impl Setup {
     }
 
     /// The longest work of any client.
-    pub fn longest_work(&self) -> Duration {
+    pub fn max_work_duration(&self) -> Duration {
         self.clients.iter().map(|client| client.work).max().unwrap_or_default()
     }
 
     /// The longest time that a message takes without a fault.
-    pub fn longest_trip(&self) -> Duration {
+    pub fn max_latency(&self) -> Duration {
         self.latency + self.jitter
     }
 
@@ -184,7 +184,7 @@ impl Setup {
     /// Returns the configured time between two renewals of `lease`, or else the service's usual one.
     /// [`Setup::renewal_interval`] adds the behavior of the client library.
     pub fn nominal_interval(&self, lease: Duration) -> Duration {
-        self.interval.unwrap_or_else(|| self.profile().interval.of(lease))
+        self.interval.unwrap_or_else(|| self.profile().renewal_interval.for_lease(lease))
     }
 
     /// Returns whether any client renews its lease.
@@ -203,22 +203,22 @@ impl Setup {
     }
 
     /// Returns whether `fault` can happen to this service, and its target takes part in the run.
-    pub fn can_have(&self, fault: &Fault) -> bool {
+    pub fn supports_fault(&self, fault: &Fault) -> bool {
         fault.is_possible(&self.profile(), self.clients.count)
     }
 
     /// Returns everything that a fault of this kind can hit in the run.
     pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
-        self.environment().targets(kind)
+        self.fault_environment().targets(kind)
     }
 
     /// Returns the [`targets`](Self::targets) on which a search tries a fault of this kind.
-    pub fn tried_targets(&self, kind: FaultKind) -> Vec<Target> {
-        self.environment().tried_targets(kind)
+    pub fn search_targets(&self, kind: FaultKind) -> Vec<Target> {
+        self.fault_environment().search_targets(kind)
     }
 
-    fn environment(&self) -> Environment {
-        Environment {
+    fn fault_environment(&self) -> FaultEnvironment {
+        FaultEnvironment {
             profile: self.profile(),
             clients: self.clients.count,
             slews_clocks: self.slew.is_some(),
@@ -229,37 +229,37 @@ impl Setup {
     /// Returns `fault`, extended to the [`Setup::restart_delay`] if it makes a server forget its keys.
     #[must_use]
     pub fn with_restart_delay(&self, fault: Fault) -> Fault {
-        let restarts = matches!(fault.kind, FaultKind::Restart | FaultKind::Forget);
-        match restarts && !self.restart_delay.is_zero() && self.profile().forgets {
-            true => fault.with_amount(fault.length().max(self.restart_delay)),
+        let restarts = matches!(fault.kind, FaultKind::Restart | FaultKind::StateLossOutage);
+        match restarts && !self.restart_delay.is_zero() && self.profile().loses_locks_on_restart {
+            true => fault.with_amount(fault.duration().max(self.restart_delay)),
             false => fault,
         }
     }
 
     /// The deadline for a renewal, as set or as the usual library has it.
     pub fn renewal_deadline(&self) -> Option<Duration> {
-        self.deadline.or(self.profile().deadline)
+        self.deadline.or(self.profile().renewal_deadline)
     }
 
     /// How long a client waits for the answer to a renewal before it repeats it.
     pub fn renewal_timeout(&self) -> Duration {
-        answer_timeout(self.longest_trip())
+        reply_timeout(self.max_latency())
     }
 
     /// How long it may take after the end of a lease until the next client has the lock, apart from
     /// messages.
-    pub fn handover(&self) -> Duration {
+    pub fn handover_delay(&self) -> Duration {
         let (profile, interval) = (self.profile(), self.renewal_interval());
-        let poll = self.workload.period().unwrap_or(interval + RecordRules::jitter(interval));
+        let poll = self.workload.period().unwrap_or(interval + RecordRules::max_jitter(interval));
         // One poll sees the last renewal late, and another one just misses the end of the lease.
-        profile.release_delay
+        profile.max_handover_delay
             + self.client_rules.sessions().takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
     /// The longest time from sending one renewal until the next one is confirmed, without a fault.
-    pub fn longest_renewal(&self) -> Duration {
-        let (interval, round_trip) = (self.renewal_interval(), self.longest_trip() * 2);
+    pub fn max_renewal_gap(&self) -> Duration {
+        let (interval, round_trip) = (self.renewal_interval(), self.max_latency() * 2);
         match self.profile().is_timed_by_waiters() {
             true => interval + round_trip * 2,
             false => interval.max(round_trip) + round_trip,
@@ -269,12 +269,12 @@ impl Setup {
     /// Whether a holder can lose its lock, or think so, without any fault and without jitter. That
     /// may then differ from one time to the next, since work, renewals and ticks drift against each
     /// other.
-    pub(super) fn can_lapse(&self) -> bool {
+    pub(super) fn can_expire_without_fault(&self) -> bool {
         let (profile, round_trip) = (self.profile(), self.latency * 2);
-        let renewal = Setup { jitter: Duration::ZERO, ..*self }.longest_renewal();
+        let renewal = Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap();
         let can_lapse = |id: ClientId| {
             let client = self.clients[id];
-            let turn = client.work + self.workload.hold() + round_trip * 3;
+            let turn = client.work + self.workload.min_hold() + round_trip * 3;
             let silence = match client.renewal {
                 RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
                 RenewalPolicy::Always => renewal.min(turn),
@@ -284,7 +284,7 @@ impl Setup {
             match profile.protocol {
                 // Only the server's count matters, and it does not wait for its answer to arrive.
                 Protocol::Sessions(rules) if !looks => {
-                    silence > profile.granted_lease + rules.grace + round_trip
+                    silence > profile.granted_lease + rules.grace_period + round_trip
                 }
                 Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
                     silence + profile.drift_allowance() > profile.granted_lease
@@ -301,21 +301,26 @@ impl Setup {
     }
 
     /// What the storage's check guarantees with this service and this workload.
-    pub fn guarantee(&self) -> Guarantee {
+    pub fn guarantee(&self) -> StorageGuarantee {
         match self.check {
-            Check::Nothing | Check::Fencing { on_reads: false, asks_service: false } => {
-                Guarantee::None
+            StorageCheck::Unchecked
+            | StorageCheck::Fencing { on_reads: false, validates_with_service: false } => {
+                StorageGuarantee::None
             }
             // Both senders of a duplicate can have valid tokens.
-            Check::Fencing { .. } if self.workload.period().is_some() => Guarantee::None,
-            Check::Fencing { on_reads: true, .. } if self.profile().forgets => {
-                Guarantee::WithUniqueTokens
+            StorageCheck::Fencing { .. } if self.workload.period().is_some() => {
+                StorageGuarantee::None
             }
-            Check::Fencing { .. }
-            | Check::Version
-            | Check::LockValue
-            | Check::IdempotencyKey
-            | Check::Transaction => Guarantee::Always,
+            StorageCheck::Fencing { on_reads: true, .. }
+                if self.profile().loses_locks_on_restart =>
+            {
+                StorageGuarantee::WithUniqueTokens
+            }
+            StorageCheck::Fencing { .. }
+            | StorageCheck::Conditional
+            | StorageCheck::LockValue
+            | StorageCheck::IdempotencyKey
+            | StorageCheck::Transaction => StorageGuarantee::Always,
         }
     }
 
@@ -324,12 +329,12 @@ impl Setup {
         let workload = self.workload.kind();
         LockOptions {
             lease: self.granted_lease(),
-            waits: !workload.is_scheduled(),
-            until_cancelled: workload.is_leader(),
-            releases_when_cancelled: self.releases_at_shutdown,
+            is_blocking: !workload.is_scheduled(),
+            holds_until_canceled: workload.is_leader(),
+            releases_on_cancel: self.releases_at_shutdown,
             renews: self.clients[id].renewal != RenewalPolicy::Never,
-            interval: self.renewal_interval(),
-            deadline: self.renewal_deadline().map(|deadline| {
+            renewal_interval: self.renewal_interval(),
+            renewal_deadline: self.renewal_deadline().map(|deadline| {
                 // It always waits for the answer to its first try.
                 let least = deadline.min(self.renewal_timeout());
                 deadline.saturating_sub(self.client_rules.sessions().deadline_margin).max(least)
@@ -337,8 +342,8 @@ impl Setup {
             request_timeout: RecordRules::request_timeout(
                 self.renewal_deadline().unwrap_or_default(),
             ),
-            longest_trip: self.longest_trip(),
-            library: self.client_rules,
+            max_latency: self.max_latency(),
+            client_rules: self.client_rules,
         }
     }
 }

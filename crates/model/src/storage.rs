@@ -1,23 +1,23 @@
 //! The storage that the clients write to.
 
-use super::event::{EventKind, Refusal, Write};
-use super::liveness::Periods;
+use super::event::{EventKind, RejectReason, Write};
+use super::liveness::PeriodSet;
 use super::node::{ClientId, LockValue, Token, Version};
 use crate::enumerable::enumerable;
 
 enumerable! {
     /// What the storage asks of a write.
-    pub enum Policy {
+    pub enum StorageCheckKind {
         /// Nothing: every write is accepted.
-        Any,
+        Unchecked,
         /// A token no lower than the highest it has seen.
         Fencing,
         /// That the writer has read the version that is stored.
         Conditional,
         /// That nobody has left another lock value since the writer left its own.
-        Value,
+        LockValue,
         /// That no message with the same idempotency key has arrived before.
-        Idempotent,
+        IdempotencyKey,
         /// That the writer still has its lock, which is in the same database.
         Transaction,
     }
@@ -25,47 +25,50 @@ enumerable! {
 
 /// What the storage checks, with the options of that check.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub enum Check {
-    /// See [`Policy::Any`].
+pub enum StorageCheck {
+    /// See [`StorageCheckKind::Unchecked`].
     #[default]
-    Nothing,
-    /// See [`Policy::Fencing`].
+    Unchecked,
+    /// See [`StorageCheckKind::Fencing`].
     Fencing {
         /// Whether clients show their token when they read, too.
         on_reads: bool,
         /// Whether the storage asks the lock service about a token, and does not compare it.
-        asks_service: bool,
+        validates_with_service: bool,
     },
-    /// See [`Policy::Conditional`].
-    Version,
-    /// See [`Policy::Value`].
+    /// See [`StorageCheckKind::Conditional`].
+    Conditional,
+    /// See [`StorageCheckKind::LockValue`].
     LockValue,
-    /// See [`Policy::Idempotent`].
+    /// See [`StorageCheckKind::IdempotencyKey`].
     IdempotencyKey,
-    /// See [`Policy::Transaction`].
+    /// See [`StorageCheckKind::Transaction`].
     Transaction,
 }
 
-impl Check {
+impl StorageCheck {
     /// Which check it is, without its options.
-    pub fn policy(self) -> Policy {
+    pub fn kind(self) -> StorageCheckKind {
         match self {
-            Check::Nothing => Policy::Any,
-            Check::Fencing { .. } => Policy::Fencing,
-            Check::Version => Policy::Conditional,
-            Check::LockValue => Policy::Value,
-            Check::IdempotencyKey => Policy::Idempotent,
-            Check::Transaction => Policy::Transaction,
+            StorageCheck::Unchecked => StorageCheckKind::Unchecked,
+            StorageCheck::Fencing { .. } => StorageCheckKind::Fencing,
+            StorageCheck::Conditional => StorageCheckKind::Conditional,
+            StorageCheck::LockValue => StorageCheckKind::LockValue,
+            StorageCheck::IdempotencyKey => StorageCheckKind::IdempotencyKey,
+            StorageCheck::Transaction => StorageCheckKind::Transaction,
         }
     }
 
     /// Whether the token of a read counts as seen.
     pub fn fences_reads(self) -> bool {
-        matches!(self, Check::Fencing { on_reads: true, .. })
+        matches!(self, StorageCheck::Fencing { on_reads: true, .. })
     }
 
-    fn asks_service(self) -> bool {
-        matches!(self, Check::Fencing { asks_service: true, .. } | Check::Transaction)
+    fn validates_with_service(self) -> bool {
+        matches!(
+            self,
+            StorageCheck::Fencing { validates_with_service: true, .. } | StorageCheck::Transaction
+        )
     }
 }
 
@@ -74,40 +77,40 @@ impl Check {
 /// The check and the write are one step: nothing comes between them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Storage {
-    check: Check,
+    check: StorageCheck,
     value: Option<ClientId>,
     version: Version,
-    highest: Token,
+    highest_token: Token,
     /// The lock value that a client has left here last.
     lock_value: Option<LockValue>,
     /// Writes on whose tokens the lock service has not said anything yet.
-    waiting: Vec<Write>,
+    pending_writes: Vec<Write>,
     /// The idempotency keys of the e-mails that have arrived.
-    received: Periods,
+    seen_idempotency_keys: PeriodSet,
 }
 
 impl Storage {
     /// An empty storage.
-    pub fn new(check: Check) -> Storage {
+    pub fn new(check: StorageCheck) -> Storage {
         Storage {
             check,
             value: None,
             version: Version::default(),
-            highest: Token::default(),
+            highest_token: Token::default(),
             lock_value: None,
-            waiting: Vec::new(),
-            received: Periods::default(),
+            pending_writes: Vec::new(),
+            seen_idempotency_keys: PeriodSet::default(),
         }
     }
 
     /// Whether writes wait for an answer of the lock service.
-    pub fn is_waiting(&self) -> bool {
-        !self.waiting.is_empty()
+    pub fn has_pending_writes(&self) -> bool {
+        !self.pending_writes.is_empty()
     }
 
     /// The writes that have waited, to be decided on again.
-    pub fn take_waiting(&mut self) -> Vec<Write> {
-        std::mem::take(&mut self.waiting)
+    pub fn take_pending_writes(&mut self) -> Vec<Write> {
+        std::mem::take(&mut self.pending_writes)
     }
 
     /// Who wrote the stored value, if anybody has, and its version.
@@ -119,7 +122,7 @@ impl Storage {
         token: Option<Token>,
         value: Option<LockValue>,
     ) -> (Option<ClientId>, Version) {
-        self.see(token.filter(|_| self.check.fences_reads()));
+        self.observe_token(token.filter(|_| self.check.fences_reads()));
         self.lock_value = value.or(self.lock_value);
         (self.value, self.version)
     }
@@ -127,46 +130,49 @@ impl Storage {
     /// Takes or refuses a write. `vouched` is what the lock service says about its token. If that
     /// matters and nobody answers, the write waits, and there is no verdict yet.
     pub fn write(&mut self, write: Write, vouched: Option<bool>) -> Option<EventKind> {
-        if self.check.asks_service() && vouched.is_none() {
-            self.waiting.push(write);
+        if self.check.validates_with_service() && vouched.is_none() {
+            self.pending_writes.push(write);
             return None;
         }
-        if let Some(why) = self.refusal(&write, vouched == Some(true)) {
-            return Some(EventKind::WriteRejected { write, why });
+        if let Some(reason) = self.rejection_reason(&write, vouched == Some(true)) {
+            return Some(EventKind::WriteRejected { write, reason });
         }
         self.value = Some(write.client);
         self.version = self.version.next();
-        self.see(write.token);
+        self.observe_token(write.token);
         if let Some(period) = write.period {
-            self.received.insert(period);
+            self.seen_idempotency_keys.insert(period);
         }
         Some(EventKind::WriteAccepted { write, version: self.version })
     }
 
-    fn see(&mut self, token: Option<Token>) {
-        self.highest = token.map_or(self.highest, |token| token.max(self.highest));
+    fn observe_token(&mut self, token: Option<Token>) {
+        self.highest_token =
+            token.map_or(self.highest_token, |token| token.max(self.highest_token));
     }
 
-    fn refusal(&self, write: &Write, vouched: bool) -> Option<Refusal> {
-        let (highest, version, value) = (self.highest, self.version, self.lock_value);
-        match self.check.policy() {
-            Policy::Any => None,
-            Policy::Transaction => (!vouched).then_some(Refusal::Transaction),
-            Policy::Idempotent => {
-                write.period.filter(|it| self.received.contains(*it)).map(|_| Refusal::Duplicate)
-            }
-            Policy::Fencing if self.check.asks_service() => {
-                (!vouched).then_some(Refusal::Sequencer)
+    fn rejection_reason(&self, write: &Write, vouched: bool) -> Option<RejectReason> {
+        let (highest, version, value) = (self.highest_token, self.version, self.lock_value);
+        match self.check.kind() {
+            StorageCheckKind::Unchecked => None,
+            StorageCheckKind::Transaction => (!vouched).then_some(RejectReason::TransactionAborted),
+            StorageCheckKind::IdempotencyKey => write
+                .period
+                .filter(|it| self.seen_idempotency_keys.contains(*it))
+                .map(|_| RejectReason::Duplicate),
+            StorageCheckKind::Fencing if self.check.validates_with_service() => {
+                (!vouched).then_some(RejectReason::InvalidSequencer)
             }
             // A holder may write often, so its own token is let through again and again.
-            Policy::Fencing => {
+            StorageCheckKind::Fencing => {
                 let low = write.token.is_none_or(|token| token < highest);
-                low.then_some(Refusal::Token { highest })
+                low.then_some(RejectReason::StaleToken { highest })
             }
-            Policy::Conditional => {
-                (write.base != version).then_some(Refusal::Version { stored: version })
+            StorageCheckKind::Conditional => (write.base_version != version)
+                .then_some(RejectReason::VersionMismatch { stored: version }),
+            StorageCheckKind::LockValue => {
+                (write.value != value).then_some(RejectReason::LockValueMismatch { stored: value })
             }
-            Policy::Value => (write.value != value).then_some(Refusal::Value { stored: value }),
         }
     }
 }
@@ -176,18 +182,19 @@ mod tests {
     use super::*;
     use crate::time::Time;
 
-    const FENCING: Check = Check::Fencing { on_reads: true, asks_service: false };
+    const FENCING: StorageCheck =
+        StorageCheck::Fencing { on_reads: true, validates_with_service: false };
 
-    const LOW: Token = Token::FIRST;
+    const LOW_TOKEN: Token = Token::FIRST;
 
-    fn write(client: ClientId, token: Token, base: Version) -> Write {
+    fn write(client: ClientId, token: Token, base_version: Version) -> Write {
         let value = Some(LockValue::new(0, client));
-        Write { client, token: Some(token), value, base, sent: Time::ZERO, period: None }
+        Write { client, token: Some(token), value, base_version, sent_at: Time::ZERO, period: None }
     }
 
-    fn refused(storage: &mut Storage, write: Write) -> Option<Refusal> {
+    fn write_rejection(storage: &mut Storage, write: Write) -> Option<RejectReason> {
         match storage.write(write, Some(true)) {
-            Some(EventKind::WriteRejected { why, .. }) => Some(why),
+            Some(EventKind::WriteRejected { reason, .. }) => Some(reason),
             _ => None,
         }
     }
@@ -195,48 +202,51 @@ mod tests {
     #[test]
     fn with_fencing_a_lower_token_is_refused_and_an_equal_one_is_not() {
         let mut storage = Storage::new(FENCING);
-        let (high, base) = (LOW.next(), Version::default());
-        assert_eq!(refused(&mut storage, write(ClientId::B, high, base)), None);
-        assert_eq!(refused(&mut storage, write(ClientId::B, high, base)), None);
-        let why = refused(&mut storage, write(ClientId::A, LOW, base));
-        assert_eq!(why, Some(Refusal::Token { highest: high }));
+        let (high, base) = (LOW_TOKEN.next(), Version::default());
+        assert_eq!(write_rejection(&mut storage, write(ClientId::B, high, base)), None);
+        assert_eq!(write_rejection(&mut storage, write(ClientId::B, high, base)), None);
+        let why = write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, base));
+        assert_eq!(why, Some(RejectReason::StaleToken { highest: high }));
         assert_eq!(storage.read(None, None).0, Some(ClientId::B));
     }
 
     #[test]
     fn a_token_that_came_with_a_read_counts_as_seen() {
         let mut storage = Storage::new(FENCING);
-        storage.read(Some(LOW.next()), None);
-        let why = refused(&mut storage, write(ClientId::A, LOW, Version::default()));
-        assert_eq!(why, Some(Refusal::Token { highest: LOW.next() }));
+        storage.read(Some(LOW_TOKEN.next()), None);
+        let why = write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, Version::default()));
+        assert_eq!(why, Some(RejectReason::StaleToken { highest: LOW_TOKEN.next() }));
     }
 
     #[test]
     fn without_a_check_every_write_is_taken() {
-        let mut storage = Storage::new(Check::Nothing);
+        let mut storage = Storage::new(StorageCheck::Unchecked);
         let base = Version::default();
-        storage.write(write(ClientId::B, LOW.next(), base), Some(true));
-        storage.write(write(ClientId::A, LOW, base), Some(false));
+        storage.write(write(ClientId::B, LOW_TOKEN.next(), base), Some(true));
+        storage.write(write(ClientId::A, LOW_TOKEN, base), Some(false));
         assert_eq!(storage.read(None, None), (Some(ClientId::A), base.next().next()));
     }
 
     #[test]
     fn with_conditional_writes_the_first_of_two_writers_wins() {
-        let mut storage = Storage::new(Check::Version);
+        let mut storage = Storage::new(StorageCheck::Conditional);
         let base = Version::default();
-        assert_eq!(refused(&mut storage, write(ClientId::A, LOW, base)), None);
-        let why = refused(&mut storage, write(ClientId::B, LOW.next(), base));
-        assert_eq!(why, Some(Refusal::Version { stored: base.next() }));
+        assert_eq!(write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, base)), None);
+        let why = write_rejection(&mut storage, write(ClientId::B, LOW_TOKEN.next(), base));
+        assert_eq!(why, Some(RejectReason::VersionMismatch { stored: base.next() }));
     }
 
     #[test]
     fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
-        let mut storage = Storage::new(Check::LockValue);
+        let mut storage = Storage::new(StorageCheck::LockValue);
         let base = Version::default();
-        let [a, b] = [ClientId::A, ClientId::B].map(|client| write(client, LOW, base));
+        let [a, b] = [ClientId::A, ClientId::B].map(|client| write(client, LOW_TOKEN, base));
         storage.read(None, a.value);
         storage.read(None, b.value);
-        assert_eq!(refused(&mut storage, a), Some(Refusal::Value { stored: b.value }));
-        assert_eq!(refused(&mut storage, b), None);
+        assert_eq!(
+            write_rejection(&mut storage, a),
+            Some(RejectReason::LockValueMismatch { stored: b.value })
+        );
+        assert_eq!(write_rejection(&mut storage, b), None);
     }
 }

@@ -1,10 +1,10 @@
 //! A whole run: its events and its outcome.
 
-use super::budget::Budget;
-use super::event::{Event, EventKind, Observer as _, Skip};
-use super::judge::Judge;
+use super::budget::StepBudget;
+use super::event::{Event, EventKind, Observer as _, SkipReason};
 use super::node::{ClientId, Node, ServerId};
 use super::outcome::{Outcome, RunEnd};
+use super::outcome_tracker::OutcomeTracker;
 use super::setup::Setup;
 use super::time::Time;
 use super::world::World;
@@ -43,9 +43,9 @@ pub enum SpanKind {
     /// It believes that it holds the lock.
     Belief,
     /// It is entitled to rely on the lock.
-    Promise,
+    LocalLease,
     /// It holds the lock according to the service.
-    Truth,
+    Ownership,
     /// It is stopped.
     Pause,
     /// It cannot talk to this server, or to any server if none is given.
@@ -67,14 +67,14 @@ impl Recording {
     }
 
     /// Goes on until the run is over, or the budget is spent.
-    pub fn advance(&mut self, budget: &Budget) {
+    pub fn advance(&mut self, budget: &StepBudget) {
         while budget.step(&mut self.world, &mut self.events) {}
     }
 
     /// The run up to here.
     pub fn finish(self) -> Trace {
         let Recording { world, events } = self;
-        let outcome = Outcome::of_events(&events, world.end());
+        let outcome = Outcome::from_events(&events, world.run_end());
         Trace { setup: *world.setup(), events, end: world.now(), outcome }
     }
 }
@@ -82,11 +82,11 @@ impl Recording {
 impl Trace {
     /// Runs a setup.
     pub fn of(setup: Setup) -> Trace {
-        Trace::within(setup, &Budget::unlimited())
+        Trace::with_budget(setup, &StepBudget::unlimited())
     }
 
     /// Runs a setup as far as a budget allows.
-    pub fn within(setup: Setup, budget: &Budget) -> Trace {
+    pub fn with_budget(setup: Setup, budget: &StepBudget) -> Trace {
         let mut recording = Recording::new(setup);
         recording.advance(budget);
         recording.finish()
@@ -100,88 +100,89 @@ impl Trace {
 
     /// The stretches of time that the events begin and end, in the order in which they begin.
     pub fn spans(&self) -> Vec<Span> {
-        let mut spans = Spans { found: Vec::new(), open: Vec::new(), end: self.end };
+        let mut spans = SpanBuilder { spans: Vec::new(), open: Vec::new(), end: self.end };
         for event in &self.events {
-            spans.note(event);
+            spans.observe(event);
         }
-        spans.found
+        spans.spans
     }
 }
 
-struct Spans {
-    found: Vec<Span>,
+struct SpanBuilder {
+    spans: Vec<Span>,
     /// The places of those that are not over yet: they may last to the end of the run.
     open: Vec<usize>,
     end: Time,
 }
 
-impl Spans {
+impl SpanBuilder {
     /// The place in the list of what is open.
-    fn open(&self, kind: SpanKind, client: ClientId) -> Option<usize> {
+    fn find_open(&self, kind: SpanKind, client: ClientId) -> Option<usize> {
         self.open.iter().position(|&place| {
-            let span = &self.found[place];
+            let span = &self.spans[place];
             (span.kind, span.client) == (kind, client)
         })
     }
 
     fn begin(&mut self, kind: SpanKind, client: ClientId, at: Time) {
-        if self.open(kind, client).is_none() {
-            self.open.push(self.found.len());
-            self.found.push(Span { kind, client, from: at, to: self.end });
+        if self.find_open(kind, client).is_none() {
+            self.open.push(self.spans.len());
+            self.spans.push(Span { kind, client, from: at, to: self.end });
         }
     }
 
     fn end(&mut self, kind: SpanKind, client: ClientId, at: Time) {
-        if let Some(index) = self.open(kind, client) {
-            self.found[self.open.swap_remove(index)].to = at;
+        if let Some(index) = self.find_open(kind, client) {
+            self.spans[self.open.swap_remove(index)].to = at;
         }
     }
 
-    fn note(&mut self, event: &Event) {
+    fn observe(&mut self, event: &Event) {
         let at = event.at;
         if let Some(client) = event.client() {
             if event.kind.ends_belief() {
                 self.end(SpanKind::Belief, client, at);
                 self.end(SpanKind::Waiting, client, at);
             }
-            if event.kind.ends_promise() {
-                self.end(SpanKind::Promise, client, at);
+            if event.kind.ends_local_lease() {
+                self.end(SpanKind::LocalLease, client, at);
             }
             match event.kind {
-                EventKind::Asked => self.begin(SpanKind::Waiting, client, at),
+                EventKind::LockRequested => self.begin(SpanKind::Waiting, client, at),
                 EventKind::Acquired { until, .. } => {
                     self.end(SpanKind::Waiting, client, at);
                     self.begin(SpanKind::Belief, client, at);
                     if until > at {
-                        self.begin(SpanKind::Promise, client, at);
+                        self.begin(SpanKind::LocalLease, client, at);
                     }
                 }
-                EventKind::Extended { until } if until > at => {
-                    self.begin(SpanKind::Promise, client, at);
+                EventKind::Renewed { until } if until > at => {
+                    self.begin(SpanKind::LocalLease, client, at);
                 }
-                EventKind::CutOff { server, .. } => {
+                EventKind::Partitioned { server, .. } => {
                     self.begin(SpanKind::Partition(server), client, at)
                 }
-                EventKind::Reconnected { server } => {
+                EventKind::PartitionHealed { server } => {
                     self.end(SpanKind::Partition(server), client, at)
                 }
-                EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
-                    self.end(SpanKind::Waiting, client, at)
-                }
+                EventKind::JobSkipped {
+                    reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+                    ..
+                } => self.end(SpanKind::Waiting, client, at),
                 EventKind::Paused { .. } => self.begin(SpanKind::Pause, client, at),
-                EventKind::Woke | EventKind::Crashed => self.end(SpanKind::Pause, client, at),
+                EventKind::Resumed | EventKind::Crashed => self.end(SpanKind::Pause, client, at),
                 _ => {}
             }
         }
         match (event.kind, event.actor) {
-            (EventKind::Granted { client, .. } | EventKind::Remembered { client }, _) => {
-                self.begin(SpanKind::Truth, client, at);
+            (EventKind::Granted { client, .. } | EventKind::StaleLockRestored { client }, _) => {
+                self.begin(SpanKind::Ownership, client, at);
             }
-            (EventKind::Ended { client, .. }, _) => self.end(SpanKind::Truth, client, at),
+            (EventKind::LockEnded { client, .. }, _) => self.end(SpanKind::Ownership, client, at),
             (EventKind::KeySet { client, .. }, Node::Server(server)) => {
                 self.begin(SpanKind::Key(server), client, at);
             }
-            (EventKind::KeyGone { client, .. }, Node::Server(server)) => {
+            (EventKind::KeyRemoved { client, .. }, Node::Server(server)) => {
                 self.end(SpanKind::Key(server), client, at);
             }
             _ => {}
@@ -192,23 +193,23 @@ impl Spans {
 impl Outcome {
     /// Runs a setup and judges it, without keeping its events.
     pub fn of(setup: Setup) -> Outcome {
-        Outcome::within(setup, &Budget::unlimited())
+        Outcome::with_budget(setup, &StepBudget::unlimited())
     }
 
     /// The same, as far as a budget allows.
-    pub fn within(setup: Setup, budget: &Budget) -> Outcome {
+    pub fn with_budget(setup: Setup, budget: &StepBudget) -> Outcome {
         let mut world = World::new(setup);
-        let mut judge = Judge::default();
+        let mut judge = OutcomeTracker::default();
         while budget.step(&mut world, &mut judge) {}
-        judge.conclude(world.end())
+        judge.finish(world.run_end())
     }
 
     /// Judges the events of a run that ended like this.
-    pub fn of_events(events: &[Event], end: RunEnd) -> Outcome {
-        let mut judge = Judge::default();
+    pub fn from_events(events: &[Event], end: RunEnd) -> Outcome {
+        let mut judge = OutcomeTracker::default();
         for &event in events {
             judge.observe(event);
         }
-        judge.conclude(end)
+        judge.finish(end)
     }
 }

@@ -3,57 +3,57 @@
 //! What happens is told to an [`Observer`] and not kept, so a world is cheap to clone, and a
 //! search over many runs can branch anywhere.
 
-mod ending;
 mod faults;
 mod injection;
 mod outages;
 mod polling;
+mod termination;
 
 use std::sync::Arc;
 
-pub use injection::{Activity, InjectionPoint, Onset};
-use outages::Outages;
+pub use injection::{ActiveNodes, InjectionEffect, InjectionPoint};
+use outages::ActiveOutages;
 
 use super::client::Client;
-use super::context::{Context, Faults};
+use super::context::{Context, FaultSchedule};
 use super::event::{EventKind, Observer, Write};
-use super::event_queue::{EventQueue, Scheduled, Timer};
+use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fault::Start;
 use super::message::{Envelope, Message};
 use super::network::Network;
 use super::node::{Attempt, ClientId, Node, Period, ServerId};
 use super::protocol::{LockClient, LockOptions, LockService};
 use super::random::Random;
-use super::service::Profile;
+use super::service::ServiceProfile;
 use super::setup::Setup;
 use super::storage::Storage;
 use super::time::{Duration, Time};
-use super::workload::{Progress, Workload};
+use super::workload::{Workload, WorkloadProgress};
 
 /// All that never changes during a run.
 #[derive(PartialEq, Eq, Debug)]
-struct Constants {
+struct RunConfig {
     setup: Setup,
-    profile: Profile,
-    /// See [`Setup::can_lapse`].
-    can_lapse: bool,
+    profile: ServiceProfile,
+    /// See [`Setup::can_expire_without_fault`].
+    can_expire_without_fault: bool,
 }
 
 /// The actors of a run and what lies between them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct World {
-    constants: Arc<Constants>,
+    config: Arc<RunConfig>,
     now: Time,
     event_queue: EventQueue,
-    faults: Faults,
+    faults: FaultSchedule,
     network: Network,
     random: Random,
     service: LockService,
     storage: Storage,
     clients: Vec<Client>,
-    attempts: [Attempt; ClientId::MOST],
-    progress: Progress,
-    outages: Outages,
+    attempts: [Attempt; ClientId::MAX],
+    progress: WorkloadProgress,
+    outages: ActiveOutages,
     /// How many steps the run has taken.
     steps: u32,
 }
@@ -67,7 +67,7 @@ impl World {
     /// The same with other rules for the service, and other options for each client's library.
     pub(super) fn with_rules(
         setup: Setup,
-        profile: Profile,
+        profile: ServiceProfile,
         change: impl Fn(LockOptions) -> LockOptions,
     ) -> World {
         let clients = setup.clients.count();
@@ -75,26 +75,30 @@ impl World {
             Workload::Update { .. } => Duration::ZERO,
             Workload::Cron { every, .. } => every,
             Workload::Leader { .. } => {
-                setup.longest_work()
+                setup.max_work_duration()
                     + setup.interval.unwrap_or_default()
                     + setup.deadline.unwrap_or_default()
             }
         };
-        let (options, hold) = (setup.lock_options(ClientId::A), setup.workload.hold());
+        let (options, hold) = (setup.lock_options(ClientId::A), setup.workload.min_hold());
         let faults = setup.faults.filter_map(|_, it| Some(setup.with_restart_delay(it)));
         let mut world = World {
-            constants: Arc::new(Constants { setup, profile, can_lapse: setup.can_lapse() }),
+            config: Arc::new(RunConfig {
+                setup,
+                profile,
+                can_expire_without_fault: setup.can_expire_without_fault(),
+            }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
-            faults: Faults::new(&faults, profile.finite_lease() + round, setup.last_start()),
+            faults: FaultSchedule::new(&faults, profile.finite_lease() + round, setup.last_start()),
             network: Network::new(setup.latency, setup.jitter),
             random: Random::new(setup.seed),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
             storage: Storage::new(setup.check),
-            progress: Progress::new(setup.workload),
-            outages: Outages::default(),
+            progress: WorkloadProgress::new(setup.workload),
+            outages: ActiveOutages::default(),
             steps: 0,
-            attempts: [Attempt::FIRST; ClientId::MOST],
+            attempts: [Attempt::FIRST; ClientId::MAX],
             clients: Vec::with_capacity(clients.into()),
         };
         world.faults.schedule(&mut world.event_queue, |start| match start {
@@ -102,7 +106,9 @@ impl World {
             Start::After { .. } => None,
         });
         if setup.workload.period().is_some() {
-            world.event_queue.schedule(setup.first_start(), Scheduled::PeriodBegins(Period::FIRST));
+            world
+                .event_queue
+                .schedule(setup.first_start(), ScheduledEvent::PeriodBegins(Period::FIRST));
         }
         for id in setup.client_ids() {
             let observer = &mut ();
@@ -113,7 +119,7 @@ impl World {
                 change(setup.lock_options(id)),
             );
             let client =
-                world.with(observer, |_, context| Client::new(id, &setup, library, context));
+                world.with_actors(observer, |_, context| Client::new(id, &setup, library, context));
             world.clients.push(client);
         }
         world
@@ -126,86 +132,89 @@ impl World {
 
     /// Lets the next thing happen; false if the run is over.
     pub fn step(&mut self, observer: &mut dyn Observer) -> bool {
-        if self.is_over() {
+        if self.is_finished() {
             return false;
         }
-        if self.event_queue.next_at() > Some(self.horizon()) {
+        if self.event_queue.next_time() > Some(self.horizon()) {
             self.now = self.horizon();
             return false;
         }
-        let Some((at, scheduled)) = self.event_queue.next() else {
+        let Some((at, scheduled)) = self.event_queue.pop() else {
             return false;
         };
         self.steps += 1;
         self.now = at;
         match scheduled {
-            Scheduled::FaultBegins(number) => self.begin(number, observer),
-            Scheduled::FaultEnds(kind, target) => self.finish(kind, target, observer),
-            Scheduled::Arrives(envelope) => self.deliver(envelope, observer),
-            Scheduled::LeaseCheck(server, client) => self.with(observer, |actors, context| {
-                actors.service.check_lease(server, client, context);
+            ScheduledEvent::FaultBegins(number) => self.begin_scheduled_fault(number, observer),
+            ScheduledEvent::FaultEnds(kind, target) => self.end_fault(kind, target, observer),
+            ScheduledEvent::MessageArrives(envelope) => self.deliver(envelope, observer),
+            ScheduledEvent::LeaseCheck(server, client) => {
+                self.with_actors(observer, |actors, context| {
+                    actors.service.check_expiry(server, client, context);
+                })
+            }
+            ScheduledEvent::LockDelayCheck => self.with_actors(observer, |actors, context| {
+                actors.service.check_expiry(ServerId::FIRST, ClientId::A, context);
             }),
-            Scheduled::LockDelayCheck => self.with(observer, |actors, context| {
-                actors.service.check_lease(ServerId::FIRST, ClientId::A, context);
-            }),
-            Scheduled::PeriodBegins(period) => self.begin_period(period, observer),
-            Scheduled::ClientTimer(client, Timer::Ask) => self.poll(client, observer),
-            Scheduled::ClientTimer(client, timer) => {
+            ScheduledEvent::PeriodBegins(period) => self.begin_period(period, observer),
+            ScheduledEvent::ClientTimer(client, Timer::Acquire) => self.poll(client, observer),
+            ScheduledEvent::ClientTimer(client, timer) => {
                 self.with_client(client, observer, |client, context| {
-                    client.wake_for(timer, context)
+                    client.on_timer(timer, context)
                 });
             }
         }
-        if let Progress::Cron(schedule) = &mut self.progress {
-            schedule.watch(self.service.holder());
+        if let WorkloadProgress::Cron(schedule) = &mut self.progress {
+            schedule.observe_holder(self.service.holder());
         }
         true
     }
 
     pub(super) fn setup(&self) -> &Setup {
-        &self.constants.setup
+        &self.config.setup
     }
 
-    fn profile(&self) -> &Profile {
-        &self.constants.profile
+    fn profile(&self) -> &ServiceProfile {
+        &self.config.profile
     }
 
     fn begin_period(&mut self, period: Period, observer: &mut dyn Observer) {
         let period_length = self.setup().workload.period();
-        let (Progress::Cron(schedule), Some(every)) = (&mut self.progress, period_length) else {
+        let (WorkloadProgress::Cron(schedule), Some(every)) = (&mut self.progress, period_length)
+        else {
             return;
         };
         // The schedule looks at the world, so it cannot be a part of it meanwhile.
         let mut schedule = std::mem::take(schedule);
         schedule.advance(period, self.now, self);
-        self.progress = Progress::Cron(schedule);
-        if self.is_over() {
+        self.progress = WorkloadProgress::Cron(schedule);
+        if self.is_finished() {
             return;
         }
-        self.with(observer, |actors, context| {
-            let (setup, now) = (&actors.constants.setup, context.now);
+        self.with_actors(observer, |actors, context| {
+            let (setup, now) = (&actors.config.setup, context.now);
             context.emit(Node::Storage, EventKind::PeriodBegan { period });
             for id in setup.client_ids() {
                 let due = now + setup.clients[id].start.since(setup.first_start());
-                context.set_timer(id, due, Timer::Due(period));
+                context.set_timer(id, due, Timer::JobDue(period));
                 context.faults.extend_horizon(due);
             }
-            context.event_queue.schedule(now + every, Scheduled::PeriodBegins(period.next()));
+            context.event_queue.schedule(now + every, ScheduledEvent::PeriodBegins(period.next()));
         });
     }
 
     /// When the run ends at the latest. It waits for a keepalive that frees the lock.
     fn horizon(&self) -> Time {
-        self.faults.horizon.max(self.service.timeout().unwrap_or_default())
+        self.faults.horizon.max(self.service.holder_keepalive_deadline().unwrap_or_default())
     }
 
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {
-        if !self.network.arrive(&envelope) {
+        if !self.network.deliver(&envelope) {
             return;
         }
         let Envelope { from, to, message } = envelope;
-        if self.is_late_write(&message, self.now) {
-            self.note_fault();
+        if self.is_delayed_write(&message, self.now) {
+            self.record_fault_activity();
         }
         match (to, from) {
             (Node::Client(id), _) => {
@@ -214,28 +223,34 @@ impl World {
                 });
             }
             (Node::Server(server), Node::Client(client)) => {
-                self.with(observer, |actors, context| {
-                    let Message::Request { request, asked } = message else { return };
-                    match actors.outages.form() {
-                        None => actors.service.request(server, client, request, asked, context),
-                        Some(form) => {
-                            actors.service.turn_away(form, server, client, asked, context)
+                self.with_actors(observer, |actors, context| {
+                    let Message::Request { request, sent_at } = message else { return };
+                    match actors.outages.mode() {
+                        None => {
+                            actors.service.handle_request(server, client, request, sent_at, context)
                         }
+                        Some(form) => actors
+                            .service
+                            .handle_request_during_outage(form, server, client, sent_at, context),
                     }
                 })
             }
-            (Node::Storage, _) => self.with(observer, |actors, context| match message {
+            (Node::Storage, _) => self.with_actors(observer, |actors, context| match message {
                 Message::Read { token, value, attempt } => {
                     let (value, version) = actors.storage.read(token, value);
-                    context.send(Node::Storage, from, Message::Value { attempt, value, version });
+                    context.send(
+                        Node::Storage,
+                        from,
+                        Message::ReadReply { attempt, value, version },
+                    );
                 }
                 Message::Write(write) => actors.write(write, context),
                 Message::Request { .. }
                 | Message::Reply { .. }
                 | Message::PredecessorGone
                 | Message::ConnectionClosed
-                | Message::Value { .. }
-                | Message::WriteAnswer { .. } => {}
+                | Message::ReadReply { .. }
+                | Message::WriteReply { .. } => {}
             }),
             (Node::Server(_), Node::Server(_) | Node::Storage) => {}
         }
@@ -247,7 +262,7 @@ impl World {
         observer: &mut dyn Observer,
         act: impl FnOnce(&mut Client, &mut Context),
     ) {
-        self.with(observer, |actors, context| {
+        self.with_actors(observer, |actors, context| {
             if let Some(client) = actors.clients.get_mut(id.index()) {
                 act(client, context);
             }
@@ -255,7 +270,7 @@ impl World {
     }
 
     /// Lends out the actors and, apart from them, everything they may touch.
-    fn with<T>(
+    fn with_actors<T>(
         &mut self,
         observer: &mut dyn Observer,
         act: impl FnOnce(&mut Actors, &mut Context) -> T,
@@ -270,7 +285,7 @@ impl World {
             observer,
         };
         let mut actors = Actors {
-            constants: &self.constants,
+            config: &self.config,
             service: &mut self.service,
             storage: &mut self.storage,
             clients: &mut self.clients,
@@ -281,17 +296,17 @@ impl World {
 }
 
 struct Actors<'a> {
-    constants: &'a Constants,
+    config: &'a RunConfig,
     service: &'a mut LockService,
     storage: &'a mut Storage,
     clients: &'a mut Vec<Client>,
-    outages: &'a mut Outages,
+    outages: &'a mut ActiveOutages,
 }
 
 impl Actors<'_> {
     /// The storage asks the lock service again about the writes that wait.
     fn retry_writes(&mut self, context: &mut Context) {
-        for write in self.storage.take_waiting() {
+        for write in self.storage.take_pending_writes() {
             self.write(write, context);
         }
     }
@@ -300,13 +315,13 @@ impl Actors<'_> {
     /// know.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
-        let vouched = self.service.vouches_for(&write).filter(|_| self.outages.form().is_none());
+        let vouched = self.service.validate_write(&write).filter(|_| self.outages.mode().is_none());
         let Some(verdict) = self.storage.write(write, vouched) else {
-            context.emit(Node::Storage, EventKind::WriteWaits { client });
+            context.emit(Node::Storage, EventKind::WriteBlocked { client });
             return;
         };
         context.emit(Node::Storage, verdict);
         let accepted = matches!(verdict, EventKind::WriteAccepted { .. });
-        context.send(Node::Storage, Node::Client(client), Message::WriteAnswer { accepted });
+        context.send(Node::Storage, Node::Client(client), Message::WriteReply { accepted });
     }
 }

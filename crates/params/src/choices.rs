@@ -34,7 +34,7 @@ keyword_enum! {
         /// The lock is taken from A.
         Revoke = "revoke",
         /// B's timer fires later than A's.
-        Late = "late",
+        SchedulerSkew = "late",
         /// The faults that the link lists.
         Custom = "custom",
     }
@@ -42,7 +42,7 @@ keyword_enum! {
 
 keyword_enum! {
     /// Whether a holder renews its lease while it works.
-    Renewal {
+    RenewalChoice {
         /// If the usual client library of the service does so by itself. In the scenario `delay` it
         /// stops at the write: a client that renewed until its write is answered would keep the lock.
         Auto = "auto",
@@ -51,21 +51,21 @@ keyword_enum! {
         /// It does not, as if the work kept the thread busy that should send the heartbeats.
         Off = "off",
         /// It does during its work, but not while it waits for the answer to its write.
-        Work = "work",
+        DuringWork = "work",
     }
 }
 
 keyword_enum! {
     /// How the job of client A differs from the others'.
-    JobOfA {
+    ClientABehavior {
         /// Not at all.
-        Same = "same",
+        Normal = "same",
         /// It looks at its lease right before it writes.
-        Checks = "checks",
+        ChecksLease = "checks",
         /// Its work takes as long as the scenario's fault would.
-        Works = "works",
+        LongWork = "works",
         /// The same, and it renews its lease meanwhile.
-        Renews = "renews",
+        LongWorkWithRenewal = "renews",
     }
 }
 
@@ -81,7 +81,7 @@ keyword_enum! {
 
 keyword_enum! {
     /// How a wall clock that is wrong is set right.
-    ClockSetting {
+    ClockAdjustment {
         /// At once.
         Step = "step",
         /// Little by little.
@@ -101,9 +101,9 @@ keyword_enum! {
 
 keyword_enum! {
     /// When a server that has lost its memory takes part again.
-    Restart {
+    RestartMode {
         /// As soon as it can.
-        Prompt = "prompt",
+        Immediate = "prompt",
         /// Not before every key that it may have forgotten is over.
         Delayed = "delayed",
     }
@@ -111,7 +111,7 @@ keyword_enum! {
 
 keyword_enum! {
     /// What becomes of the lock of a client that is shut down.
-    Shutdown {
+    ShutdownMode {
         /// What the usual library of the service does.
         Auto = "auto",
         /// The client releases it.
@@ -123,7 +123,7 @@ keyword_enum! {
 
 keyword_enum! {
     /// For how long a client has a connection of PostgreSQL to itself: PgBouncer's `pool_mode`.
-    Pool {
+    PoolMode {
         /// Until it disconnects, as without a pool.
         Session = "session",
         /// For one transaction.
@@ -169,19 +169,19 @@ keyword_enum! {
         /// When a silent connection is closed.
         Keepalive = "keepalive",
         /// Whether a waiter draws the worst waits.
-        Unlucky = "unlucky",
+        WorstBackoff = "unlucky",
     }
 }
 
 impl Scenario {
     /// The scenarios that tell a story with a workload, in the order in which they are offered.
-    pub fn of(workload: WorkloadKind) -> &'static [Scenario] {
+    pub fn for_workload(workload: WorkloadKind) -> &'static [Scenario] {
         use Scenario::*;
         match workload {
             WorkloadKind::Update => {
                 &[Normal, Pause, CheckPause, Overrun, Delay, Crash, Partition, ClockJump, Failover]
             }
-            WorkloadKind::Cron => &[Normal, Late, Crash, Hang],
+            WorkloadKind::Cron => &[Normal, SchedulerSkew, Crash, Hang],
             WorkloadKind::Leader => &[Outage, Crash, Stop, Hang, Revoke, CheckPause],
         }
     }

@@ -2,38 +2,38 @@
 
 use super::notice::Notice;
 use super::params::Params;
-use super::reader::Reader;
+use super::parser::QueryParser;
 use super::schema::value::Value;
 use super::schema::{self, KEYS, Key};
-use super::{Query, View};
+use super::{Query, ViewOptions};
 
 impl Query {
     /// The second run, or `None` if it would be the same as this one. Keys that make no difference
     /// to it have the values of the first run.
-    pub fn other(&self) -> Option<Query> {
-        let view = View { compare: None, ..self.view };
-        let settle = |params: Params| Query { params: params.settled(), view };
+    pub fn compared_query(&self) -> Option<Query> {
+        let view = ViewOptions { compare: None, ..self.view };
+        let settle = |params: Params| Query { params: params.normalized(), view };
         let run = settle(self.params);
         let mut other = settle(self.view.compare?);
         let counts = other.params;
-        for key in KEYS.iter().filter(|key| !(key.matters)(&counts)) {
+        for key in KEYS.iter().filter(|key| !(key.is_relevant)(&counts)) {
             (key.set)(&mut other, (key.get)(&run));
         }
         // The copied faults may need a client or a server that this run does not have.
         let other = settle(other.params);
-        let differs = run.differences(&other).next().is_some();
+        let differs = run.differing_keys(&other).next().is_some();
         differs.then_some(other)
     }
 
     /// The keys whose values differ in another query, without those that make no difference to its
     /// run. A library that only goes with the service is no difference.
-    pub fn differences(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
+    pub fn differing_keys(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
         let inherited = Params { library: self.params.library, ..other.params };
         let has_own_library = inherited.library() != other.params.library();
         KEYS.iter()
             .copied()
             .filter(move |key| *key != &schema::LIBRARY || has_own_library)
-            .filter(|key| (key.get)(self) != (key.get)(other) && (key.matters)(&other.params))
+            .filter(|key| (key.get)(self) != (key.get)(other) && (key.is_relevant)(&other.params))
     }
 
     /// Sets a key of this run. If the second run has the same value, it changes too, so that the
@@ -50,7 +50,7 @@ impl Query {
     }
 
     /// Gives this run other settings, as if each changed key were [set](Query::set) one by one.
-    pub fn turn_into(&mut self, params: Params) {
+    pub fn set_params(&mut self, params: Params) {
         let wanted = Query { params, ..*self };
         for key in KEYS {
             let value = (key.get)(&wanted);
@@ -61,27 +61,27 @@ impl Query {
     }
 
     /// Reads the value of `compare`, and puts that run beside this one. Returns the mistakes in it.
-    pub(super) fn read_other(&mut self, text: &str) -> Vec<Notice> {
-        let mut reader = Reader::new(self.settled());
+    pub(super) fn parse_comparison(&mut self, text: &str) -> Vec<Notice> {
+        let mut reader = QueryParser::new(self.normalized());
         for entry in text.split(';').filter(|entry| !entry.is_empty()) {
             let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
             match KEYS
                 .iter()
-                .find(|key| key.name == name && (key.is_of_run() || **key == &schema::LIBRARY))
+                .find(|key| key.name == name && (key.affects_run() || **key == &schema::LIBRARY))
             {
-                Some(key) => reader.read(key, value),
-                None => reader.notices.push(Notice::unknown(name)),
+                Some(key) => reader.parse_key(key, value),
+                None => reader.notices.push(Notice::unknown_key(name)),
             }
         }
-        reader.check();
-        self.put_beside(reader.query.params);
+        reader.validate();
+        self.set_comparison(reader.query.params);
         reader.notices
     }
 
     /// Puts another run beside this one, unless both are the same.
-    pub fn put_beside(&mut self, params: Params) {
+    pub fn set_comparison(&mut self, params: Params) {
         self.view.compare = Some(params);
-        self.view.compare = self.other().map(|other| other.params);
+        self.view.compare = self.compared_query().map(|other| other.params);
     }
 }
 
@@ -89,21 +89,21 @@ impl Query {
 /// of the second run, both are the same for a moment, and [`Query::set`] would then keep them the
 /// same. So each change starts from the query before the first one.
 #[derive(Default)]
-pub struct Chain(Option<(Query, Query)>);
+pub struct EditSequence(Option<(Query, Query)>);
 
-impl Chain {
+impl EditSequence {
     /// The shown query with other settings for its run. If nothing else has changed the runs since
     /// the last call, the change starts from the query before the first one.
-    pub fn turn(&mut self, shown: Query, params: Params) -> Query {
+    pub fn apply(&mut self, shown: Query, params: Params) -> Query {
         let runs = |query: &Query| {
-            let Query { params, view } = query.settled();
+            let Query { params, view } = query.normalized();
             (params, view.compare)
         };
         let goes_on = self.0.filter(|(_, last)| runs(last) == runs(&shown));
         let base = goes_on.map_or(shown, |(base, _)| base);
-        let view = View { compare: base.view.compare, ..shown.view };
+        let view = ViewOptions { compare: base.view.compare, ..shown.view };
         let mut query = Query { params: base.params, view };
-        query.turn_into(params);
+        query.set_params(params);
         self.0 = Some((base, query));
         query
     }

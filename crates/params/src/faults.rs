@@ -12,19 +12,19 @@ use locksim_model::{
     TargetKind, Time,
 };
 
-use super::lengths::{parse_seconds, print_seconds};
+use super::durations::{parse_duration, print_duration};
 use super::ranges;
 use crate::Keyword;
 
 /// What is allowed, in words that follow "it takes".
-pub fn allowed() -> String {
+pub fn describe_allowed() -> String {
     let examples: Vec<&str> = FaultKind::ALL.iter().map(|kind| example(*kind)).collect();
-    format!("{}, up to {} of them with commas between", examples.join(", "), FaultList::MOST)
+    format!("{}, up to {} of them with commas between", examples.join(", "), FaultList::MAX)
 }
 
 /// The same in fewer words, which follow "entries are".
-pub(super) fn outline() -> String {
-    let mut words: Vec<&str> = FaultKind::ALL.iter().map(|kind| word(*kind)).collect();
+pub(super) fn describe_syntax() -> String {
+    let mut words: Vec<&str> = FaultKind::ALL.iter().map(|kind| kind_keyword(*kind)).collect();
     words.sort_unstable();
     words.dedup();
     format!("like {}, and begin with one of {}", example(FaultKind::Pause), words.join(", "))
@@ -38,29 +38,29 @@ pub fn example(kind: FaultKind) -> &'static str {
         FaultKind::Crash => "crash:A:2",
         FaultKind::Delay => "delay:A-storage:write:8",
         FaultKind::Partition => "cut:A-service:2:7",
-        FaultKind::Jump => "jump:redis2:1.5:10",
+        FaultKind::ClockJump => "jump:redis2:1.5:10",
         FaultKind::Restart => "crash:redis3:4:2",
         FaultKind::Failover => "failover:service:1",
-        FaultKind::Lose => "lose:service-A:0",
-        FaultKind::Back => "back:A:1:6",
-        FaultKind::Split => "split:A:1:10",
+        FaultKind::MessageLoss => "lose:service-A:0",
+        FaultKind::ClockRollback => "back:A:1:6",
+        FaultKind::SplitBrain => "split:A:1:10",
         FaultKind::Outage => "outage:service:7:14",
         FaultKind::Hang => "hang:A:1",
-        FaultKind::Stop => "stop:A:2",
+        FaultKind::Shutdown => "stop:A:2",
         FaultKind::Revoke => "revoke:A:3",
-        FaultKind::Refuse => "refuse:service:7:14",
-        FaultKind::Forget => "forget:service:7:14",
-        FaultKind::Leak => "leak:A:0",
+        FaultKind::RefusingOutage => "refuse:service:7:14",
+        FaultKind::StateLossOutage => "forget:service:7:14",
+        FaultKind::ReleaseFailure => "leak:A:0",
     }
 }
 
 /// The word for a kind in links. A restart shares `crash` with the crash of a client.
-fn word(kind: FaultKind) -> &'static str {
+fn kind_keyword(kind: FaultKind) -> &'static str {
     example(kind).split(':').next().unwrap_or_default()
 }
 
 /// How many letters of a word are enough to tell it from the others.
-const ENOUGH: usize = 2;
+const MIN_PREFIX_LEN: usize = 2;
 
 /// The only server, or all of them.
 const SERVICE: &str = "service";
@@ -75,7 +75,10 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
     let mut list = FaultList::default();
     let mut wrong = Vec::new();
     for (index, entry) in text.split(',').enumerate().filter(|(_, entry)| !entry.is_empty()) {
-        match parse_fault(entry).filter(ranges::allow).and_then(|fault| list.with(fault)) {
+        match parse_fault(entry)
+            .filter(ranges::is_fault_in_range)
+            .and_then(|fault| list.with(fault))
+        {
             Some(longer) => list = longer,
             None => wrong.push((index + 1, entry)),
         }
@@ -89,11 +92,11 @@ pub fn parse(text: &str) -> (FaultList, Vec<(usize, &str)>) {
 ///
 /// One sentence for each entry that makes no sense, or that needs a client or a server that does
 /// not take part.
-pub fn read(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
+pub fn parse_for_setup(text: &str, setup: &Setup) -> Result<FaultList, Vec<String>> {
     let (list, wrong) = parse(text);
     let senseless =
         wrong.iter().map(|(place, entry)| format!("Entry {place}, {entry}, is not possible."));
-    let missing = list.iter().filter(|fault| !setup.can_have(fault)).map(|fault| {
+    let missing = list.iter().filter(|fault| !setup.supports_fault(fault)).map(|fault| {
         let fault = print_fault(fault);
         format!("{fault} needs a client or a server that does not take part.")
     });
@@ -105,13 +108,14 @@ fn parse_fault(entry: &str) -> Option<Fault> {
     let mut parts = entry.split(':');
     let (kind, place, start) = (parts.next()?, parts.next()?, parts.next()?);
     let length = match parts.next() {
-        Some(length) => Some(parse_seconds(length)?),
+        Some(length) => Some(parse_duration(length)?),
         None => None,
     };
     if parts.next().is_some() {
         return None;
     }
-    let named = FaultKind::ALL.iter().filter(|it| full(kind, &[word(**it)]).is_some());
+    let named =
+        FaultKind::ALL.iter().filter(|it| expand_prefix(kind, &[kind_keyword(**it)]).is_some());
     named.into_iter().find_map(|&kind| {
         let rules = kind.rules();
         let target = rules.targets.iter().find_map(|it| parse_target(place, *it))?;
@@ -124,59 +128,64 @@ fn parse_fault(entry: &str) -> Option<Fault> {
 
 fn parse_target(text: &str, kind: TargetKind) -> Option<Target> {
     let (here, there) = text.split_once('-').unwrap_or((text, ""));
-    let [here, there] = [here, there].map(|end| full(end, &[SERVICE, STORAGE]).unwrap_or(end));
+    let [here, there] =
+        [here, there].map(|end| expand_prefix(end, &[SERVICE, STORAGE]).unwrap_or(end));
     match kind {
-        TargetKind::Connection => Some(Target::Connection(client(here)?, servers(there)?)),
-        TargetKind::Message => message(here, there),
+        TargetKind::Connection => {
+            Some(Target::Connection(parse_client(here)?, parse_server_or_all(there)?))
+        }
+        TargetKind::Message => parse_message_target(here, there),
         _ if !there.is_empty() => None,
-        TargetKind::Client => client(here).map(Target::Client),
-        TargetKind::Server => server(here).map(Target::Server),
+        TargetKind::Client => parse_client(here).map(Target::Client),
+        TargetKind::Server => parse_server(here).map(Target::Server),
         TargetKind::Service => (here == SERVICE).then_some(Target::Service),
     }
 }
 
 /// The next message from one end to the other.
-fn message(from: &str, to: &str) -> Option<Target> {
-    Some(match (client(from), client(to)) {
+fn parse_message_target(from: &str, to: &str) -> Option<Target> {
+    Some(match (parse_client(from), parse_client(to)) {
         (Some(client), None) if to == STORAGE => Target::Message(client, Route::ToStorage),
-        (Some(client), None) => Target::Message(client, Route::ToService(servers(to)?)),
+        (Some(client), None) => Target::Message(client, Route::ToService(parse_server_or_all(to)?)),
         (None, Some(client)) if from == STORAGE => Target::Message(client, Route::FromStorage),
-        (None, Some(client)) => Target::Message(client, Route::FromService(servers(from)?)),
+        (None, Some(client)) => {
+            Target::Message(client, Route::FromService(parse_server_or_all(from)?))
+        }
         (Some(_), Some(_)) | (None, None) => return None,
     })
 }
 
 /// One lock server, or with the inner `None` all of them.
-fn servers(text: &str) -> Option<Option<ServerId>> {
-    if text == SERVICE { Some(None) } else { server(text).map(Some) }
+fn parse_server_or_all(text: &str) -> Option<Option<ServerId>> {
+    if text == SERVICE { Some(None) } else { parse_server(text).map(Some) }
 }
 
 fn parse_start(text: &str, client: ClientId) -> Option<Start> {
     let (point, offset) = text.split_once('~').unwrap_or((text, "0"));
-    match full(point, Anchor::WORDS).and_then(Anchor::from_word) {
-        Some(anchor) => Some(Start::After { client, anchor, offset: parse_seconds(offset)? }),
-        None => Some(Start::At(Time::ZERO + parse_seconds(text)?)),
+    match expand_prefix(point, Anchor::KEYWORDS).and_then(Anchor::from_keyword) {
+        Some(anchor) => Some(Start::After { client, anchor, offset: parse_duration(offset)? }),
+        None => Some(Start::At(Time::ZERO + parse_duration(text)?)),
     }
 }
 
 /// The word that begins with a text, if the text is long enough.
-fn full(text: &str, words: &[&'static str]) -> Option<&'static str> {
-    words.iter().copied().find(|word| text.len() >= ENOUGH && word.starts_with(text))
+fn expand_prefix(text: &str, words: &[&'static str]) -> Option<&'static str> {
+    words.iter().copied().find(|word| text.len() >= MIN_PREFIX_LEN && word.starts_with(text))
 }
 
-fn client(text: &str) -> Option<ClientId> {
-    ClientId::first(ClientId::MOST).find(|client| client.to_string() == text)
+fn parse_client(text: &str) -> Option<ClientId> {
+    ClientId::first(ClientId::MAX).find(|client| client.to_string() == text)
 }
 
-fn server(text: &str) -> Option<ServerId> {
+fn parse_server(text: &str) -> Option<ServerId> {
     if text == SERVICE {
         return Some(ServerId::FIRST);
     }
     let (word, number) =
         text.split_at(text.trim_end_matches(|last: char| last.is_ascii_digit()).len());
-    full(word, &[SERVER])?;
+    expand_prefix(word, &[SERVER])?;
     let number: u8 = number.parse().ok()?;
-    ServerId::first(ServerId::MOST).find(|server| server.number() == number)
+    ServerId::first(ServerId::MAX).find(|server| server.number() == number)
 }
 
 /// Writes a list in the way [`parse`] reads it.
@@ -185,18 +194,18 @@ pub fn print(list: &FaultList) -> String {
 }
 
 /// Writes a list with words of two letters, which [`parse`] reads too.
-pub(crate) fn print_short(list: &FaultList) -> String {
-    let faults = list.iter().map(|fault| write(fault, ENOUGH));
+pub(crate) fn print_abbreviated(list: &FaultList) -> String {
+    let faults = list.iter().map(|fault| print_truncated(fault, MIN_PREFIX_LEN));
     faults.collect::<Vec<String>>().join(",")
 }
 
 /// Writes one entry of a list.
 pub fn print_fault(fault: &Fault) -> String {
-    write(fault, usize::MAX)
+    print_truncated(fault, usize::MAX)
 }
 
 /// Writes an entry, with at most `letters` letters of each word.
-fn write(fault: &Fault, letters: usize) -> String {
+fn print_truncated(fault: &Fault, letters: usize) -> String {
     let cut = |word: &'static str| word.get(..letters).unwrap_or(word);
     let name = |server: ServerId| [cut(SERVER), &server.number().to_string()].concat();
     let end = |server: Option<ServerId>| server.map_or(cut(SERVICE).into(), name);
@@ -212,18 +221,18 @@ fn write(fault: &Fault, letters: usize) -> String {
         Target::Service => end(None),
     };
     let start = match fault.start {
-        Start::At(at) => print_seconds(at.since(Time::ZERO)),
-        Start::After { anchor, offset, .. } if offset.is_zero() => cut(anchor.word()).into(),
+        Start::At(at) => print_duration(at.since(Time::ZERO)),
+        Start::After { anchor, offset, .. } if offset.is_zero() => cut(anchor.keyword()).into(),
         Start::After { anchor, offset, .. } => {
-            [cut(anchor.word()), "~", &print_seconds(offset)].concat()
+            [cut(anchor.keyword()), "~", &print_duration(offset)].concat()
         }
     };
     let length = fault
         .extent
         .amount()
-        .map(|length| [":", &print_seconds(length)].concat())
+        .map(|length| [":", &print_duration(length)].concat())
         .unwrap_or_default();
-    [cut(word(fault.kind)), ":", &place, ":", &start, &length].concat()
+    [cut(kind_keyword(fault.kind)), ":", &place, ":", &start, &length].concat()
 }
 
 #[cfg(test)]
@@ -254,7 +263,7 @@ mod tests {
         let (list, _) = parse(text);
         let short =
             "pa:A:wo~0.25:8,cr:B:2,de:C-st:wr:8,cu:A-se:ac:7,ju:re2:ch:10,fa:se:1,ba:B:1:2,sp:A:3";
-        assert_eq!(print_short(&list), short);
+        assert_eq!(print_abbreviated(&list), short);
         assert_eq!(parse(short), (list, Vec::new()));
         for wrong in [
             "p:A:1:2",
@@ -284,7 +293,7 @@ mod tests {
 
     #[test]
     fn a_list_that_is_entered_is_taken_as_a_whole_or_not_at_all() {
-        let read = |text| read(text, crate::Resolved::default().setup());
+        let read = |text| parse_for_setup(text, crate::Resolved::default().setup());
         assert!(read("crash:A:1,crash:B:2").is_ok());
         let said = |text| read(text).expect_err(text);
         assert_eq!(
@@ -316,7 +325,7 @@ mod tests {
         for &kind in FaultKind::ALL {
             let (list, _) = parse(example(kind));
             assert_eq!(list.first().map(|fault| fault.kind), Some(kind));
-            assert_eq!(parse(&print_short(&list)).0, list, "{kind:?}");
+            assert_eq!(parse(&print_abbreviated(&list)).0, list, "{kind:?}");
         }
     }
 }

@@ -1,20 +1,20 @@
 //! The keywords that stand for enum variants in URLs and in machine-readable output.
 
 use locksim_model::{
-    Anchor, Direction, FaultKind, OutageForm, OutcomeClass, Policy, Property, ReleaseMode,
-    RenewMode, ServiceKind, Unlock, WorkloadKind,
+    Anchor, ClockDirection, FaultKind, OutageMode, OutcomeClass, Property, ReleaseMode,
+    ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 
 /// A fieldless enum with a keyword for each variant. Published URLs rely on these keywords.
 pub trait Keyword: Copy + 'static {
     /// The keywords of all variants, in declaration order.
-    const WORDS: &'static [&'static str];
+    const KEYWORDS: &'static [&'static str];
 
     /// Returns the keyword of this variant.
-    fn word(self) -> &'static str;
+    fn keyword(self) -> &'static str;
 
     /// Returns the variant that `word` stands for, if any. The match is case-sensitive.
-    fn from_word(word: &str) -> Option<Self>;
+    fn from_keyword(word: &str) -> Option<Self>;
 }
 
 /// Implements [`Keyword`] for an existing enum. The compiler rejects a list that misses a variant.
@@ -22,13 +22,13 @@ pub trait Keyword: Copy + 'static {
 macro_rules! impl_keyword {
     ($name:ident { $($variant:ident = $word:literal,)+ }) => {
         impl $crate::Keyword for $name {
-            const WORDS: &'static [&'static str] = &[$($word),+];
+            const KEYWORDS: &'static [&'static str] = &[$($word),+];
 
-            fn word(self) -> &'static str {
+            fn keyword(self) -> &'static str {
                 match self { $($name::$variant => $word,)+ }
             }
 
-            fn from_word(word: &str) -> Option<$name> {
+            fn from_keyword(word: &str) -> Option<$name> {
                 match word { $($word => Some($name::$variant),)+ _ => None }
             }
         }
@@ -64,25 +64,25 @@ impl_keyword!(FaultKind {
     Crash = "crash",
     Delay = "delay",
     Partition = "cut",
-    Jump = "jump",
+    ClockJump = "jump",
     Restart = "restart",
     Failover = "failover",
-    Lose = "lose",
-    Back = "back",
-    Split = "split",
+    MessageLoss = "lose",
+    ClockRollback = "back",
+    SplitBrain = "split",
     Outage = "outage",
     Hang = "hang",
-    Stop = "stop",
+    Shutdown = "stop",
     Revoke = "revoke",
-    Refuse = "refuse",
-    Forget = "forget",
-    Leak = "leak",
+    RefusingOutage = "refuse",
+    StateLossOutage = "forget",
+    ReleaseFailure = "leak",
 });
 
-impl_keyword!(OutageForm {
+impl_keyword!(OutageMode {
     Hang = "hang",
     Refuse = "refuse",
-    Forget = "forget",
+    LoseState = "forget",
 });
 
 impl_keyword!(Property {
@@ -97,7 +97,7 @@ impl_keyword!(Property {
     LateWrite = "late",
     BeliefOverlap = "overlap",
     HeldByDead = "dead",
-    LateRefusal = "late-refusal",
+    LateRejection = "late-refusal",
     Conflict = "conflict",
     Fenced = "fenced",
 });
@@ -125,12 +125,12 @@ impl_keyword!(ServiceKind {
     Consul = "consul",
 });
 
-impl_keyword!(Policy {
-    Any = "any",
+impl_keyword!(StorageCheckKind {
+    Unchecked = "any",
     Fencing = "fencing",
     Conditional = "conditional",
-    Value = "value",
-    Idempotent = "idempotent",
+    LockValue = "value",
+    IdempotencyKey = "idempotent",
     Transaction = "transaction",
 });
 
@@ -140,9 +140,9 @@ impl_keyword!(WorkloadKind {
     Leader = "leader",
 });
 
-impl_keyword!(Unlock {
-    Confirmed = "confirmed",
-    Early = "early",
+impl_keyword!(ReleaseTiming {
+    AfterWriteConfirmed = "confirmed",
+    AfterWriteSent = "early",
 });
 
 impl_keyword!(OutcomeClass {
@@ -157,7 +157,7 @@ impl_keyword!(OutcomeClass {
     Safe = "safe",
 });
 
-impl_keyword!(Direction {
-    Ahead = "ahead",
-    Back = "back",
+impl_keyword!(ClockDirection {
+    Forward = "ahead",
+    Backward = "back",
 });

@@ -17,66 +17,66 @@
 //! assert_eq!(Query::parse(&witness).0.run().setup(), &limits.pause.witness);
 //! ```
 
-mod against;
+mod analysis_request;
 mod choices;
 mod comparison;
+mod comparison_target;
+mod durations;
 pub mod faults;
-mod inquiry;
 mod keyword;
-mod lengths;
 pub mod library;
 mod library_id;
 mod notice;
 mod options;
 mod params;
+mod parser;
 pub mod presets;
 mod quiz;
 pub mod ranges;
-mod reader;
 mod resolved;
 mod resolved_query;
 mod scenario;
 pub mod schema;
 pub mod search;
-mod starts;
-mod validity;
+mod start_times;
+mod validation;
 mod witness;
 
-pub use against::{Against, other_check, other_service, swapped};
+pub use analysis_request::{AnalysisKind, AnalysisOptions, AnalysisRequest};
 pub use choices::{
-    ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
-    Shutdown, TokenSource,
+    ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
+    SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
-pub use comparison::Chain;
-pub use inquiry::{Ask, Details, Inquiry};
+pub use comparison::EditSequence;
+pub use comparison_target::{ComparisonTarget, alternative_policy, alternative_service, swap_runs};
+pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
-pub use lengths::{FIRST_IN_MINUTES, in_units, parse_seconds};
-use locksim_model::{Duration, Policy};
+use locksim_model::{Duration, StorageCheckKind};
 pub use notice::Notice;
 pub use options::{changed_options, options};
 pub use params::Params;
-pub use quiz::{Quiz, Subject};
-pub use reader::Reader;
+pub use parser::QueryParser;
+pub use quiz::{Quiz, QuizSubject};
 pub use resolved::Resolved;
 pub use resolved_query::ResolvedQuery;
 pub use scenario::PauseMeaning;
-pub use schema::controls::{Controls, PARTS, names as control_names};
-pub use schema::value::{Kind, Value};
+pub use schema::controls::{Controls, EXTRA_CONTROLS, names as control_names};
+pub use schema::value::{Value, ValueKind};
 pub use schema::{KEYS, Key};
-pub use starts::Starts;
-pub use validity::{Conflict, policies};
+pub use start_times::StartTimes;
+pub use validation::{Conflict, storage_policies};
 
 use crate::library::LibraryId;
 
 /// The longest query that is read, in bytes.
-pub const LONGEST: usize = 64 * 1024;
+pub const MAX_QUERY_LEN: usize = 64 * 1024;
 
 /// The longest query that is printed in full, in bytes. Some programs that pass links on do not accept
 /// longer ones.
-pub const LONGEST_PRINTED: usize = 2_000;
+pub const MAX_PRINTED_LEN: usize = 2_000;
 
 /// How many mistakes in a link get a notice of their own. One more notice counts the rest.
-const MOST_NOTICES: usize = 8;
+const MAX_NOTICES: usize = 8;
 
 keyword_enum! {
     /// The colours of the page.
@@ -92,7 +92,7 @@ keyword_enum! {
 
 /// How a run is shown. None of this changes the run itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct View {
+pub struct ViewOptions {
     /// Whether the link has the old key `embed`. `assets/start.js` then opens `v1/`, which shows
     /// only the figure.
     pub embed: bool,
@@ -100,17 +100,17 @@ pub struct View {
     pub theme: ThemeChoice,
     /// The moment that is shown, as the time since the run began. A run that ends earlier is shown
     /// at its end.
-    pub t: Duration,
-    /// The settings of a second run, which is shown below this one; see [`Query::other`].
+    pub time: Duration,
+    /// The settings of a second run, which is shown below this one; see [`Query::compared_query`].
     pub compare: Option<Params>,
     /// Which controls an embedded figure has.
     pub controls: Controls,
     /// A question about the run. The run stops there until the reader has answered it.
     pub quiz: Option<Quiz>,
     /// What is asked about many runs like this one.
-    pub ask: Option<Ask>,
-    /// Whether the reader asks to see only what A knows; see [`View::is_veiled`].
-    pub veil: bool,
+    pub analysis: Option<AnalysisRequest>,
+    /// Whether the reader asks to see only what A knows; see [`View::is_client_view`].
+    pub client_view: bool,
     /// Whether the run fills the screen, for a lecture.
     pub present: bool,
     /// The number of the exercise that the run answers, from 1. Zero: none.
@@ -119,15 +119,15 @@ pub struct View {
     pub impossible: bool,
 }
 
-impl View {
+impl ViewOptions {
     /// Whether only what A knows is shown. A question and an exercise are about the whole run.
-    pub fn is_veiled(self) -> bool {
-        self.veil && self.quiz.is_none() && self.exercise == 0
+    pub fn is_client_view(self) -> bool {
+        self.client_view && self.quiz.is_none() && self.exercise == 0
     }
 
     /// The same view on the whole page: without the quiz and the settings of an embedded figure.
-    pub fn whole(self) -> View {
-        View { embed: false, controls: Controls::default(), quiz: None, ..self }
+    pub fn for_full_page(self) -> ViewOptions {
+        ViewOptions { embed: false, controls: Controls::default(), quiz: None, ..self }
     }
 }
 
@@ -137,21 +137,21 @@ pub struct Query {
     /// The settings of the run as they were entered; see [`Query::resolve`].
     pub params: Params,
     /// How it is shown.
-    pub view: View,
+    pub view: ViewOptions,
 }
 
 impl Default for Query {
     #[inline(never)]
     fn default() -> Query {
-        let view = View {
+        let view = ViewOptions {
             embed: false,
             theme: ThemeChoice::Auto,
-            t: Duration::ZERO,
+            time: Duration::ZERO,
             compare: None,
             controls: Controls::default(),
             quiz: None,
-            ask: None,
-            veil: false,
+            analysis: None,
+            client_view: false,
             present: false,
             exercise: 0,
             impossible: false,
@@ -171,71 +171,81 @@ impl Query {
     ///
     /// A key with a wrong value keeps its default and gets a notice. The other keys still count.
     pub fn parse(text: &str) -> (ResolvedQuery, Vec<Notice>) {
-        let (query, notices) = Query::read(text);
+        let (query, notices) = Query::parse_unresolved(text);
         (query.resolve(), notices)
     }
 
-    fn read(text: &str) -> (Query, Vec<Notice>) {
+    fn parse_unresolved(text: &str) -> (Query, Vec<Notice>) {
         let text = text.strip_prefix('?').unwrap_or(text);
-        if text.len() > LONGEST {
+        if text.len() > MAX_QUERY_LEN {
             return (Query::default(), vec![Notice::TooLong]);
         }
         // Other keys override the defaults of a library, wherever they stand.
         let library = form_urlencoded::parse(text.as_bytes())
             .filter(|(name, _)| name == schema::LIBRARY.name)
             .last();
-        let mut reader =
-            Reader::new(defaults(library.and_then(|(_, word)| LibraryId::from_word(&word))));
+        let mut reader = QueryParser::new(default_query(
+            library.and_then(|(_, word)| LibraryId::from_keyword(&word)),
+        ));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
             match KEYS.iter().find(|key| key.name == name) {
                 None if name.is_empty() && value.is_empty() => {}
-                None if name == schema::FENCING => match schema::value::parse_switch(&value) {
-                    Some(on) => fencing = Some(on),
-                    None => {
-                        let allowed = "on or off".into();
-                        let notice = Notice::bad(schema::FENCING, &value, allowed, String::new());
-                        reader.notices.push(notice);
+                None if name == schema::FENCING_ALIAS => {
+                    match schema::value::parse_switch(&value) {
+                        Some(on) => fencing = Some(on),
+                        None => {
+                            let allowed = "on or off".into();
+                            let notice = Notice::invalid_value(
+                                schema::FENCING_ALIAS,
+                                &value,
+                                allowed,
+                                String::new(),
+                            );
+                            reader.notices.push(notice);
+                        }
                     }
-                },
+                }
                 None if name == schema::COMPARE => {
-                    reader.give(schema::COMPARE);
+                    reader.mark_seen(schema::COMPARE);
                     compare = Some(value);
                 }
-                None => reader.notices.push(Notice::unknown(&name)),
-                Some(key) => reader.read(key, &value),
+                None => reader.notices.push(Notice::unknown_key(&name)),
+                Some(key) => reader.parse_key(key, &value),
             }
         }
         match fencing {
-            Some(_) if reader.was_given("storage") => reader.notices.push(Notice::StorageWins),
-            Some(true) => reader.query.params.storage = Policy::Fencing,
+            Some(_) if reader.has_seen("storage") => {
+                reader.notices.push(Notice::FencingAliasIgnored)
+            }
+            Some(true) => reader.query.params.storage = StorageCheckKind::Fencing,
             Some(false) | None => {}
         }
-        reader.check();
+        reader.validate();
         // An exercise with the default run stands for its start. A link that spells this run out
         // means it as an answer.
-        let names_run = KEYS.iter().any(|key| key.is_of_run() && reader.was_given(key.name));
+        let names_run = KEYS.iter().any(|key| key.affects_run() && reader.has_seen(key.name));
         if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
             reader.query.params = *Resolved::default().to_custom().params();
         }
-        let Reader { mut query, mut notices, .. } = reader;
+        let QueryParser { mut query, mut notices, .. } = reader;
         query.params.library = query.params.library().map(|it| it.id);
         if let Some(text) = compare {
-            let wrong = query.read_other(&text).into_iter();
+            let wrong = query.parse_comparison(&text).into_iter();
             notices.extend(wrong.map(|notice| Notice::InCompare(notice.into())));
         }
-        let left_out = notices.len().saturating_sub(MOST_NOTICES);
+        let left_out = notices.len().saturating_sub(MAX_NOTICES);
         if left_out > 0 {
-            notices.truncate(MOST_NOTICES);
-            notices.push(Notice::Others(left_out));
+            notices.truncate(MAX_NOTICES);
+            notices.push(Notice::Omitted(left_out));
         }
         (query, notices)
     }
 
     /// The same query, with the settings that its runs really use.
-    fn settled(&self) -> Query {
-        let compare = self.other().map(|other| other.params);
-        Query { params: self.params.settled(), view: View { compare, ..self.view } }
+    fn normalized(&self) -> Query {
+        let compare = self.compared_query().map(|other| other.params);
+        Query { params: self.params.normalized(), view: ViewOptions { compare, ..self.view } }
     }
 
     /// The text of the shortest query that stands for the same, without a question mark. No
@@ -245,28 +255,32 @@ impl Query {
     /// link that would get too long leaves them out. If it is still too long, it also shortens the
     /// words of its faults.
     pub fn print(&self) -> String {
-        let link = self.write(Kind::print, false);
-        if link.len() <= LONGEST_PRINTED {
+        let link = self.print_with(ValueKind::print, false);
+        if link.len() <= MAX_PRINTED_LEN {
             return link;
         }
-        let link = self.write(Kind::print, true);
-        if link.len() <= LONGEST_PRINTED { link } else { self.write(Kind::print_short, true) }
+        let link = self.print_with(ValueKind::print, true);
+        if link.len() <= MAX_PRINTED_LEN {
+            link
+        } else {
+            self.print_with(ValueKind::print_abbreviated, true)
+        }
     }
 
     /// Writes the query, each value with `print`. If `lean`, it leaves out keys that make no
     /// difference.
-    fn write(&self, print: fn(&Kind, Value) -> String, lean: bool) -> String {
-        let settled = self.settled();
-        let defaults = defaults(settled.params.library);
+    fn print_with(&self, print: fn(&ValueKind, Value) -> String, lean: bool) -> String {
+        let settled = self.normalized();
+        let defaults = default_query(settled.params.library);
         let runs = [Some(settled.params), settled.view.compare];
-        let matters = |key: &Key| runs.iter().flatten().any(|params| (key.matters)(params));
+        let matters = |key: &Key| runs.iter().flatten().any(|params| (key.is_relevant)(params));
         let given = KEYS.iter().filter(|key| !lean || matters(key)).filter_map(|key| {
             let value = (key.get)(&settled);
             (value != (key.get)(&defaults))
                 .then(|| [key.name, "=", &print(&key.kind, value)].concat())
         });
-        let other = self.other().map(|other| {
-            let differences = settled.differences(&other).map(|key| {
+        let other = self.compared_query().map(|other| {
+            let differences = settled.differing_keys(&other).map(|key| {
                 let value = (key.get)(&other);
                 [key.name, ":", &print(&key.kind, value)].concat()
             });
@@ -277,8 +291,8 @@ impl Query {
 }
 
 /// What the keys that a link leaves out stand for.
-fn defaults(library: Option<LibraryId>) -> Query {
-    Params { library: None, ..library.map(LibraryId::params).unwrap_or_default() }.into()
+fn default_query(library: Option<LibraryId>) -> Query {
+    Params { library: None, ..library.map(LibraryId::default_params).unwrap_or_default() }.into()
 }
 
 #[cfg(test)]
@@ -338,25 +352,25 @@ mod tests {
 
     #[test]
     fn fencing_stands_for_storage_which_wins_over_it() {
-        assert_eq!(Query::parse("fencing=on").0.params.storage, Policy::Fencing);
+        assert_eq!(Query::parse("fencing=on").0.params.storage, StorageCheckKind::Fencing);
         assert_eq!(Query::parse("fencing=on").0.print(), "storage=fencing");
         let (query, notices) = Query::parse("fencing=on&storage=any");
-        assert_eq!(query.params.storage, Policy::Any);
-        assert_eq!(notices, [Notice::StorageWins]);
+        assert_eq!(query.params.storage, StorageCheckKind::Unchecked);
+        assert_eq!(notices, [Notice::FencingAliasIgnored]);
     }
 
     #[test]
     fn fencing_without_a_token_is_explained_and_the_link_without_it_is_printed() {
         let (query, notices) = Query::parse("service=redlock&storage=fencing");
-        let (storage, service) = (Policy::Fencing, ServiceKind::Redlock);
-        assert_eq!(notices, [Notice::Unavailable { storage, service }]);
-        assert_eq!(query.run().params().storage, Policy::Any);
+        let (storage, service) = (StorageCheckKind::Fencing, ServiceKind::Redlock);
+        assert_eq!(notices, [Notice::UnsupportedPolicy { storage, service }]);
+        assert_eq!(query.run().params().storage, StorageCheckKind::Unchecked);
         assert_eq!(query.print(), "service=redlock");
     }
 
     #[test]
     fn a_query_that_is_too_long_is_not_read() {
-        let long = "a".repeat(LONGEST + 1);
+        let long = "a".repeat(MAX_QUERY_LEN + 1);
         assert_eq!(Query::parse(&long), (ResolvedQuery::default(), vec![Notice::TooLong]));
     }
 }

@@ -30,11 +30,11 @@ keyword_enum! {
 }
 
 /// The value of the key `library` that selects no library.
-pub(crate) const NONE: &str = "none";
+pub(crate) const NONE_KEYWORD: &str = "none";
 
 /// All values of the key `library`.
-pub(crate) static WORDS: [&str; LibraryId::WORDS.len() + 1] = {
-    let mut words = [NONE; LibraryId::WORDS.len() + 1];
-    words.split_at_mut(1).1.copy_from_slice(LibraryId::WORDS);
+pub(crate) static KEYWORDS: [&str; LibraryId::KEYWORDS.len() + 1] = {
+    let mut words = [NONE_KEYWORD; LibraryId::KEYWORDS.len() + 1];
+    words.split_at_mut(1).1.copy_from_slice(LibraryId::KEYWORDS);
     words
 };

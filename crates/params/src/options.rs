@@ -3,12 +3,12 @@
 use super::{KEYS, Key, Query, Resolved, schema};
 
 /// What the sentence has a control for.
-static IN_SENTENCE: [&Key; 9] = [
+static SENTENCE_KEYS: [&Key; 9] = [
     &schema::SERVICE,
     &schema::WORKLOAD,
     &schema::SCENARIO,
     &schema::STORAGE,
-    &schema::MARK,
+    &schema::FENCE_READS,
     &schema::LEASE,
     &schema::PAUSE,
     &schema::EVERY,
@@ -17,7 +17,7 @@ static IN_SENTENCE: [&Key; 9] = [
 
 /// The settings that have a control outside of the sentence.
 pub fn options() -> impl Iterator<Item = &'static Key> {
-    KEYS.iter().copied().filter(|key| key.has_control() && !IN_SENTENCE.contains(key))
+    KEYS.iter().copied().filter(|key| key.has_control() && !SENTENCE_KEYS.contains(key))
 }
 
 /// The options that matter for a run and do not have their default, with its library and the times
@@ -25,5 +25,7 @@ pub fn options() -> impl Iterator<Item = &'static Key> {
 pub fn changed_options(run: &Resolved) -> impl Iterator<Item = &'static Key> + use<> {
     let query = Query::from(*run.params());
     let keys = [&schema::LIBRARY].into_iter().chain(options()).chain([&schema::STARTS]);
-    keys.filter(move |key| (key.matters)(&query.params) && (key.get)(&query) != key.default())
+    keys.filter(move |key| {
+        (key.is_relevant)(&query.params) && (key.get)(&query) != key.default_value()
+    })
 }

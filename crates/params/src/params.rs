@@ -1,16 +1,16 @@
 //! The parameters of a link that make its run, one field for each key.
 
 use locksim_model::{
-    Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageForm, Policy, Polling, Postgres,
-    Ppm, Profile, Redis, Redlock, ReleaseMode, RenewMode, Service, ServiceKind, ShedLock, Unlock,
-    WorkloadKind, ZooKeeper,
+    Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageMode, PollingPolicy, Postgres,
+    Ppm, Redis, Redlock, ReleaseMode, ReleaseTiming, RenewMode, Service, ServiceKind,
+    ServiceProfile, ShedLock, StorageCheckKind, WorkloadKind, ZooKeeper,
 };
 
 use super::choices::{
-    ClockSetting, JobOfA, Pool, Renewal, Restart, Scenario, SequencerCheck, ServiceOption,
-    Shutdown, TokenSource,
+    ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
+    SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
-use super::starts::Starts;
+use super::start_times::StartTimes;
 use crate::library_id::LibraryId;
 
 /// What a link can set, each value on its own. A value that makes no difference now is kept, since
@@ -24,7 +24,7 @@ pub struct Params {
     /// What happens in the run.
     pub scenario: Scenario,
     /// What the storage asks of a write.
-    pub storage: Policy,
+    pub storage: StorageCheckKind,
     /// Whether fencing tokens go along with reads too.
     pub fence_reads: bool,
     /// The lease that clients ask for. With [`Duration::FOREVER`], the lock never expires.
@@ -32,15 +32,15 @@ pub struct Params {
     /// How long the scenario's fault lasts.
     pub pause: Duration,
     /// The form of the outage in [`Scenario::Outage`].
-    pub down: OutageForm,
+    pub outage_mode: OutageMode,
     /// Whether a holder renews its lease.
-    pub renew: Renewal,
+    pub renew: RenewalChoice,
     /// Whether a client looks at its lease right before it writes.
     pub check: bool,
     /// Whether a client stops working as soon as it learns that its lease is over.
     pub abort_on_lease_loss: bool,
     /// Whether a client begins again if it ends without a confirmed write.
-    pub retry_job: bool,
+    pub retry_work: bool,
     /// How long the work between reading and writing takes.
     pub work: Duration,
     /// How many clients want the lock.
@@ -54,15 +54,15 @@ pub struct Params {
     /// The faults of [`Scenario::Custom`].
     pub faults: FaultList,
     /// How the job of client A differs in [`Scenario::Custom`].
-    pub job: JobOfA,
+    pub client_a: ClientABehavior,
     /// When each client asks for the lock.
-    pub starts: Starts,
+    pub starts: StartTimes,
     /// ZooKeeper's tick.
     pub tick: Duration,
     /// The longest session that ZooKeeper grants. `None`: 20 ticks.
     pub max_session: Option<Duration>,
     /// How long a lock is held back after its holder has failed. `None`: the default of the service.
-    pub lockdelay: Option<Duration>,
+    pub lock_delay: Option<Duration>,
     /// How many servers Redlock has: 1, 3, 5 or 7.
     pub nodes: u8,
     /// How long a client of Redis or Redlock waits before it asks again, at the least.
@@ -80,7 +80,7 @@ pub struct Params {
     /// Whether a waiter of etcd whose turn has come looks for its own key first.
     pub recheck: bool,
     /// How a clock is set.
-    pub clock: ClockSetting,
+    pub clock: ClockAdjustment,
     /// How much too fast a clock runs while it is slewed.
     pub slew: Ppm,
     /// How far the replica of a single Redis is behind.
@@ -88,7 +88,7 @@ pub struct Params {
     /// What the storage compares a sequencer of Chubby with.
     pub sequencer: SequencerCheck,
     /// When a server of Redlock that has lost its memory takes part again.
-    pub restart: Restart,
+    pub restart: RestartMode,
     /// What clients do with the lock.
     pub workload: WorkloadKind,
     /// The period of a scheduled job.
@@ -101,17 +101,17 @@ pub struct Params {
     /// that fails. `None`: as the usual library of the service does.
     pub deadline: Option<Duration>,
     /// When a client releases the lock.
-    pub unlock: Unlock,
+    pub unlock: ReleaseTiming,
     /// What becomes of the lock of a client that is shut down.
-    pub shutdown: Shutdown,
+    pub shutdown: ShutdownMode,
     /// Whether ShedLock goes by the clock of the database, and not by those of its clients.
-    pub dbtime: bool,
+    pub db_time: bool,
     /// How the connections to PostgreSQL are pooled.
-    pub pool: Pool,
+    pub pool: PoolMode,
     /// How long PostgreSQL keeps the connection of a host that does not answer.
     pub keepalive: Duration,
     /// Whether a waiter that polls draws the waits that delay its takeover most.
-    pub unlucky: bool,
+    pub worst_backoff: bool,
 }
 
 impl Default for Params {
@@ -120,50 +120,50 @@ impl Default for Params {
             library: None,
             service: ServiceKind::Etcd,
             scenario: Scenario::Pause,
-            storage: Policy::Any,
+            storage: StorageCheckKind::Unchecked,
             fence_reads: false,
             lease: Duration::from_secs(5),
             pause: Duration::from_secs(8),
-            down: OutageForm::Hang,
-            renew: Renewal::Auto,
+            outage_mode: OutageMode::Hang,
+            renew: RenewalChoice::Auto,
             check: false,
             abort_on_lease_loss: false,
-            retry_job: false,
+            retry_work: false,
             work: Duration::from_millis(500),
             clients: 2,
             latency: Duration::from_millis(20),
             jitter: Duration::ZERO,
             seed: 0,
             faults: FaultList::default(),
-            job: JobOfA::Same,
-            starts: Starts::default(),
+            client_a: ClientABehavior::Normal,
+            starts: StartTimes::default(),
             tick: ZooKeeper::DEFAULT_TICK,
             max_session: None,
-            lockdelay: None,
+            lock_delay: None,
             nodes: Redlock::DEFAULT_NODES,
-            retry: Polling::DEFAULT.retry,
+            retry: PollingPolicy::DEFAULT.retry_delay,
             tries: None,
             once: false,
             token: TokenSource::None,
             release: ReleaseMode::Safe,
             extend: RenewMode::Safe,
             recheck: true,
-            clock: ClockSetting::Step,
+            clock: ClockAdjustment::Step,
             slew: Ppm::new(500),
-            lag: Redis::DEFAULT_LAG,
+            lag: Redis::DEFAULT_REPLICATION_LAG,
             sequencer: SequencerCheck::Observed,
-            restart: Restart::Prompt,
+            restart: RestartMode::Immediate,
             workload: WorkloadKind::Update,
             every: Duration::from_secs(60),
             hold: Duration::ZERO,
             interval: None,
             deadline: None,
-            unlock: Unlock::Confirmed,
-            shutdown: Shutdown::Auto,
-            dbtime: false,
-            pool: Pool::Session,
+            unlock: ReleaseTiming::AfterWriteConfirmed,
+            shutdown: ShutdownMode::Auto,
+            db_time: false,
+            pool: PoolMode::Session,
             keepalive: Postgres::DEFAULT_KEEPALIVE,
-            unlucky: false,
+            worst_backoff: false,
         }
     }
 }
@@ -171,10 +171,14 @@ impl Default for Params {
 impl Params {
     /// The lock service with those options that it knows.
     pub(super) fn lock_service(&self) -> Service {
-        let Params { lease, release, lockdelay, .. } = *self;
-        let polling = Polling { retry: self.retry, tries: self.tries, is_unlucky: self.unlucky };
+        let Params { lease, release, lock_delay, .. } = *self;
+        let polling = PollingPolicy {
+            retry_delay: self.retry,
+            max_attempts: self.tries,
+            worst_case_backoff: self.worst_backoff,
+        };
         // A transaction keeps its connection, and needs a replica that is never behind.
-        let is_transaction = self.storage == Policy::Transaction;
+        let is_transaction = self.storage == StorageCheckKind::Transaction;
         match self.service {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: self.recheck }),
             ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper {
@@ -185,29 +189,31 @@ impl Params {
             ServiceKind::Redis => Service::Redis(Redis {
                 lease,
                 polling,
-                counts: self.token == TokenSource::Incr,
+                issues_tokens: self.token == TokenSource::Incr,
                 release,
-                extend: self.extend,
-                lag: self.replica_lag(),
+                renew_mode: self.extend,
+                replication_lag: self.replica_lag(),
                 is_once_per_period: self.once,
             }),
             ServiceKind::Redlock => Service::Redlock(Redlock { lease, nodes: self.nodes, polling }),
-            ServiceKind::Chubby => Service::Chubby(Chubby { lease, lockdelay }),
-            ServiceKind::Kubernetes => {
-                Service::Kubernetes(Kubernetes { lease, release, is_unlucky: self.unlucky })
-            }
+            ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay }),
+            ServiceKind::Kubernetes => Service::Kubernetes(Kubernetes {
+                lease,
+                release,
+                worst_case_backoff: self.worst_backoff,
+            }),
             ServiceKind::Postgres => Service::Postgres(Postgres {
-                is_pooled: self.pool == Pool::Transaction && !is_transaction,
+                is_pooled: self.pool == PoolMode::Transaction && !is_transaction,
                 keepalive: self.keepalive,
             }),
             ServiceKind::ShedLock => Service::ShedLock(ShedLock {
                 lease,
                 polling,
                 release,
-                lag: if is_transaction { Duration::ZERO } else { self.replica_lag() },
-                dbtime: self.dbtime,
+                replication_lag: if is_transaction { Duration::ZERO } else { self.replica_lag() },
+                uses_db_time: self.db_time,
             }),
-            ServiceKind::Consul => Service::Consul(Consul { lease, lockdelay }),
+            ServiceKind::Consul => Service::Consul(Consul { lease, lock_delay }),
         }
     }
 
@@ -218,31 +224,31 @@ impl Params {
             ServiceKind::Etcd => &[Recheck],
             ServiceKind::ZooKeeper => &[Tick, MaxSession],
             ServiceKind::Redis => {
-                &[Retry, Tries, Once, Unlucky, Token, Release, Extend, Restart, Lag]
+                &[Retry, Tries, Once, WorstBackoff, Token, Release, Extend, Restart, Lag]
             }
-            ServiceKind::Redlock => &[Nodes, Retry, Tries, Unlucky, Restart],
+            ServiceKind::Redlock => &[Nodes, Retry, Tries, WorstBackoff, Restart],
             ServiceKind::Chubby => &[LockDelay, Sequencer],
-            ServiceKind::Kubernetes => &[Release, Unlucky],
+            ServiceKind::Kubernetes => &[Release, WorstBackoff],
             ServiceKind::Postgres => &[Pool, Keepalive],
-            ServiceKind::ShedLock => &[DbTime, Retry, Tries, Unlucky, Release, Lag],
+            ServiceKind::ShedLock => &[DbTime, Retry, Tries, WorstBackoff, Release, Lag],
             ServiceKind::Consul => &[LockDelay],
         };
         options.contains(&option)
     }
 
     /// The rules of the lock service.
-    pub fn profile(&self) -> Profile {
+    pub fn profile(&self) -> ServiceProfile {
         self.lock_service().profile()
     }
 
     /// How the job of client A differs from the others'.
-    pub(crate) fn job_of_a(&self) -> JobOfA {
+    pub(crate) fn client_a_behavior(&self) -> ClientABehavior {
         match self.scenario {
-            Scenario::CheckPause => JobOfA::Checks,
-            Scenario::Overrun => JobOfA::Works,
+            Scenario::CheckPause => ClientABehavior::ChecksLease,
+            Scenario::Overrun => ClientABehavior::LongWork,
             // One update would be over before the cut could matter.
-            Scenario::Partition if !self.workload.repeats() => JobOfA::Renews,
-            Scenario::Custom => self.job,
+            Scenario::Partition if !self.workload.repeats() => ClientABehavior::LongWorkWithRenewal,
+            Scenario::Custom => self.client_a,
             Scenario::Normal
             | Scenario::Pause
             | Scenario::Delay
@@ -254,33 +260,34 @@ impl Params {
             | Scenario::Hang
             | Scenario::Stop
             | Scenario::Revoke
-            | Scenario::Late => JobOfA::Same,
+            | Scenario::SchedulerSkew => ClientABehavior::Normal,
         }
     }
 
     /// How holders renew their lease, unless A's job says otherwise. Never [`Renewal::Auto`].
-    pub fn renewal(&self) -> Renewal {
+    pub fn renewal(&self) -> RenewalChoice {
         // In place of a renewal, a leader checks the connection that has its lock.
         if !self.profile().expires()
             && (self.profile().has_lease() || self.workload != WorkloadKind::Leader)
         {
-            return Renewal::Off;
+            return RenewalChoice::Off;
         }
         if self.workload == WorkloadKind::Leader {
-            return Renewal::On;
+            return RenewalChoice::On;
         }
         match self.renew {
-            Renewal::Auto if !self.profile().library_renews => Renewal::Off,
-            Renewal::Auto if self.scenario == Scenario::Delay => Renewal::Work,
-            Renewal::Auto => Renewal::On,
-            Renewal::On | Renewal::Off | Renewal::Work => self.renew,
+            RenewalChoice::Auto if !self.profile().library_renews => RenewalChoice::Off,
+            RenewalChoice::Auto if self.scenario == Scenario::Delay => RenewalChoice::DuringWork,
+            RenewalChoice::Auto => RenewalChoice::On,
+            RenewalChoice::On | RenewalChoice::Off | RenewalChoice::DuringWork => self.renew,
         }
     }
 
     /// Whether any holder renews its lease.
     pub(crate) fn has_renewals(&self) -> bool {
-        self.renewal() != Renewal::Off
-            || self.job_of_a() == JobOfA::Renews && self.profile().expires()
+        self.renewal() != RenewalChoice::Off
+            || self.client_a_behavior() == ClientABehavior::LongWorkWithRenewal
+                && self.profile().expires()
     }
 
     /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its

@@ -5,13 +5,13 @@ use locksim_model::{Duration, ServiceKind, WorkloadKind};
 use super::choices::Scenario;
 use super::params::Params;
 use super::schema::{self, KEYS, Key};
-use super::{Query, Value, defaults, options};
+use super::{Query, Value, default_query, options};
 use crate::library::LibraryId;
 
 /// A choice that a reader makes.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[expect(clippy::large_enum_variant, reason = "one choice at a time, and never stored")]
-pub enum Pick {
+pub enum UserChoice {
     /// A lock service, with its usual workload.
     Service(ServiceKind),
     /// A workload, with the scenario that shows its typical harm.
@@ -25,45 +25,46 @@ pub enum Pick {
 /// A series of choices. It remembers what the reader has set, since a run does not tell: a choice
 /// can bring the same value, or rule it out for a while.
 #[derive(Default)]
-pub struct Picker {
-    typed: Vec<(&'static Key, Value)>,
+pub struct ChoiceTracker {
+    user_values: Vec<(&'static Key, Value)>,
     /// The run after the last choice.
-    last: Option<Query>,
+    last_query: Option<Query>,
 }
 
-impl Picker {
+impl ChoiceTracker {
     /// The run after a choice. A value stays for good if the reader has set it. One from a link or
     /// a button stays while it makes a difference, but an option only with its workload. All others
     /// are those of the choice.
-    pub fn pick(&mut self, params: &Params, pick: Pick) -> Params {
-        let (before, last) = (Query::from(*params), self.last);
-        self.typed
+    pub fn apply(&mut self, params: &Params, pick: UserChoice) -> Params {
+        let (before, last) = (Query::from(*params), self.last_query);
+        self.user_values
             .retain(|(key, _)| last.is_some_and(|last| (key.get)(&last) == (key.get)(&before)));
-        if let Pick::Value(key, value) = pick {
-            self.typed.retain(|(other, _)| *other != key);
-            self.typed.push((key, value));
+        if let UserChoice::Value(key, value) = pick {
+            self.user_values.retain(|(other, _)| *other != key);
+            self.user_values.push((key, value));
         }
-        let preset = picked(params, pick);
+        let preset = preset_after(params, pick);
         let stays = |key: &Key| preset.workload == params.workload || options().all(|it| it != key);
-        let inherited = own_values(params).filter(|(key, _)| stays(key));
-        let after = with_values(preset, params, inherited.chain(self.typed.iter().copied()));
+        let inherited = non_preset_values(params).filter(|(key, _)| stays(key));
+        let after = with_values(preset, params, inherited.chain(self.user_values.iter().copied()));
 
-        let is_typed = |key: &Key| self.typed.iter().any(|(typed, _)| *typed == key);
+        let is_typed = |key: &Key| self.user_values.iter().any(|(typed, _)| *typed == key);
         // An exercise keeps a length in a key that its scenario does not use.
-        let was_idle =
-            |key: &Key| !(key.matters)(params) && (key.get)(&before) == (key.get)(&after.into());
-        let after = without_idle(after, |key| is_typed(key) || was_idle(key));
-        self.last = Some(after.into());
+        let was_idle = |key: &Key| {
+            !(key.is_relevant)(params) && (key.get)(&before) == (key.get)(&after.into())
+        };
+        let after = reset_irrelevant(after, |key| is_typed(key) || was_idle(key));
+        self.last_query = Some(after.into());
         after
     }
 }
 
 /// A run without the values that make no difference to it, unless they are to be kept. They would be
 /// in its link, and nowhere on the page.
-fn without_idle(params: Params, is_kept: impl Fn(&Key) -> bool) -> Params {
-    let (mut query, defaults) = (Query::from(params), defaults(params.library));
-    let settled = params.settled();
-    for key in KEYS.iter().filter(|key| !(key.matters)(&settled) && !is_kept(key)) {
+fn reset_irrelevant(params: Params, is_kept: impl Fn(&Key) -> bool) -> Params {
+    let (mut query, defaults) = (Query::from(params), default_query(params.library));
+    let settled = params.normalized();
+    for key in KEYS.iter().filter(|key| !(key.is_relevant)(&settled) && !is_kept(key)) {
         (key.set)(&mut query, (key.get)(&defaults));
     }
     query.params
@@ -88,45 +89,45 @@ impl Preset {
     fn params(self) -> Params {
         let Preset { library, service, workload, scenario } = self;
         if let Some(library) = library {
-            return Params { workload, scenario, ..library.params() };
+            return Params { workload, scenario, ..library.default_params() };
         }
-        Params { service, workload, scenario, ..self.lengths() }
+        Params { service, workload, scenario, ..self.timing_params() }
     }
 
-    fn lengths(self) -> Params {
-        const VALUES: [(WorkloadKind, Scenario, &str); 4] = [
-            (WorkloadKind::Cron, Scenario::Late, "pause=2&lease=30"),
+    fn timing_params(self) -> Params {
+        const OVERRIDES: [(WorkloadKind, Scenario, &str); 4] = [
+            (WorkloadKind::Cron, Scenario::SchedulerSkew, "pause=2&lease=30"),
             (WorkloadKind::Cron, Scenario::Crash, "every=10m&lease=24h"),
             (WorkloadKind::Cron, Scenario::Hang, "renew=on&lease=30"),
             (WorkloadKind::Leader, Scenario::Outage, "lease=15&deadline=2"),
         ];
-        let usual = usual(self.service);
+        let usual = service_defaults(self.service);
         if self.scenario == Scenario::Outage && usual.profile().is_timed_by_waiters() {
             // client-go's own deadline tells this story.
             return Params { pause: Duration::from_secs(14), ..usual };
         }
-        let found = VALUES.iter().find(|it| (it.0, it.1) == (self.workload, self.scenario));
-        found.map_or(usual, |(.., link)| Query::read(link).0.params)
+        let found = OVERRIDES.iter().find(|it| (it.0, it.1) == (self.workload, self.scenario));
+        found.map_or(usual, |(.., link)| Query::parse_unresolved(link).0.params)
     }
 }
 
 /// The preset after a choice. A library belongs to its service and its workload.
-fn picked(params: &Params, pick: Pick) -> Preset {
+fn preset_after(params: &Params, pick: UserChoice) -> Preset {
     let preset = Preset::of(params);
     match pick {
-        Pick::Value(..) => preset,
-        Pick::Scenario(scenario) => Preset { scenario, ..preset },
-        Pick::Workload(workload) => {
+        UserChoice::Value(..) => preset,
+        UserChoice::Scenario(scenario) => Preset { scenario, ..preset },
+        UserChoice::Workload(workload) => {
             let scenario = match workload {
                 WorkloadKind::Update => Scenario::Pause,
-                WorkloadKind::Cron => Scenario::Late,
+                WorkloadKind::Cron => Scenario::SchedulerSkew,
                 WorkloadKind::Leader => Scenario::Outage,
             };
             Preset { library: None, workload, scenario, ..preset }
         }
-        Pick::Service(service) => {
+        UserChoice::Service(service) => {
             // A workload and a scenario that the reader has chosen stay.
-            let [old, new] = [params.service, service].map(usual);
+            let [old, new] = [params.service, service].map(service_defaults);
             let has_usual_workload = params.workload == old.workload;
             let keeps_workload = new.workload == WorkloadKind::default() && !has_usual_workload;
             let has_usual_scenario = has_usual_workload && params.scenario == old.scenario;
@@ -141,12 +142,12 @@ fn picked(params: &Params, pick: Pick) -> Preset {
 }
 
 /// The values of a run that did not come with its preset. The faults belong to their scenario.
-fn own_values(params: &Params) -> impl Iterator<Item = (&'static Key, Value)> + use<> {
+fn non_preset_values(params: &Params) -> impl Iterator<Item = (&'static Key, Value)> + use<> {
     let (run, preset) = (Query::from(*params), Query::from(Preset::of(params).params()));
     let is_own = move |key: &&Key| {
-        let is_unset = !(key.matters)(&run.params) && (key.get)(&run) == key.default();
-        let is_of_scenario = [&schema::FAULTS, &schema::JOB].contains(key);
-        key.is_of_run() && !is_of_scenario && !is_unset && (key.get)(&run) != (key.get)(&preset)
+        let is_unset = !(key.is_relevant)(&run.params) && (key.get)(&run) == key.default_value();
+        let is_of_scenario = [&schema::FAULTS, &schema::CLIENT_A].contains(key);
+        key.affects_run() && !is_of_scenario && !is_unset && (key.get)(&run) != (key.get)(&preset)
     };
     KEYS.iter().copied().filter(is_own).map(move |key| (key, (key.get)(&run)))
 }
@@ -160,25 +161,26 @@ fn with_values(
     let mut query = Query::from(preset.params());
     values.for_each(|(key, value)| (key.set)(&mut query, value));
     if preset.scenario == Scenario::Custom {
-        (query.params.faults, query.params.job) = (before.faults, before.job);
+        (query.params.faults, query.params.client_a) = (before.faults, before.client_a);
     }
     query.params.resolve_conflicts();
     query.params
 }
 
 /// The run of the next scenario that is offered, with the same service.
-pub fn following(params: &Params) -> Option<Params> {
-    let of =
-        |&workload: &WorkloadKind| Scenario::of(workload).iter().map(move |&it| (workload, it));
+pub fn next_scenario(params: &Params) -> Option<Params> {
+    let of = |&workload: &WorkloadKind| {
+        Scenario::for_workload(workload).iter().map(move |&it| (workload, it))
+    };
     let all = WorkloadKind::ALL.iter().flat_map(of);
     let (workload, scenario) =
         all.skip_while(|it| *it != (params.workload, params.scenario)).nth(1)?;
     let preset = Preset { library: None, service: params.service, workload, scenario };
-    Some(without_idle(preset.params().settled(), |_| false))
+    Some(reset_irrelevant(preset.params().normalized(), |_| false))
 }
 
 /// The usual workload and values of a service.
-pub fn usual(service: ServiceKind) -> Params {
+pub fn service_defaults(service: ServiceKind) -> Params {
     let link = match service {
         ServiceKind::Consul => "lease=15&pause=60",
         ServiceKind::Kubernetes => "workload=leader&lease=15&pause=30",
@@ -190,10 +192,14 @@ pub fn usual(service: ServiceKind) -> Params {
         | ServiceKind::Chubby
         | ServiceKind::Postgres => "",
     };
-    Params { service, ..Query::read(link).0.params }
+    Params { service, ..Query::parse_unresolved(link).0.params }
 }
 
 /// Switches a run to a service and its usual values. Workload, scenario and the run's own values stay.
-pub fn with_lengths_of(params: &Params, service: ServiceKind) -> Params {
-    with_values(Preset { library: None, service, ..Preset::of(params) }, params, own_values(params))
+pub fn with_service_defaults(params: &Params, service: ServiceKind) -> Params {
+    with_values(
+        Preset { library: None, service, ..Preset::of(params) },
+        params,
+        non_preset_values(params),
+    )
 }

@@ -6,7 +6,7 @@ use crate::keyword_enum;
 
 keyword_enum! {
     /// What is asked.
-    Subject {
+    QuizSubject {
         /// Whose value the storage has.
         Stored = "stored",
         /// Who holds the lock, according to the service.
@@ -18,7 +18,7 @@ keyword_enum! {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Quiz {
     /// What is asked.
-    pub subject: Subject,
+    pub subject: QuizSubject,
     /// The moment that it is about, counted from the start of the run. `None`: the page chooses
     /// one.
     pub at: Option<Duration>,

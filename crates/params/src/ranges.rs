@@ -5,22 +5,22 @@ use std::ops::RangeInclusive;
 use locksim_model::{ClientId, Duration, Extent, Fault, Ppm, Start, Time};
 
 /// 48 hours, in milliseconds.
-const LONGEST: u64 = 48 * 3_600_000;
+const MAX_MILLIS: u64 = 48 * 3_600_000;
 
 const fn millis(least: u64, most: u64) -> RangeInclusive<Duration> {
     RangeInclusive::new(Duration::from_millis(least), Duration::from_millis(most))
 }
 
 /// The lease that clients ask for.
-pub const LEASE: RangeInclusive<Duration> = millis(500, LONGEST);
+pub const LEASE: RangeInclusive<Duration> = millis(500, MAX_MILLIS);
 /// The length of the scenario's fault.
-pub const PAUSE: RangeInclusive<Duration> = millis(0, LONGEST);
+pub const PAUSE: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// The length of the work.
-pub const WORK: RangeInclusive<Duration> = millis(0, LONGEST);
+pub const WORK: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// The latency, and the jitter on top of it.
 pub const LATENCY: RangeInclusive<Duration> = millis(0, 5_000);
 /// When a client asks for the lock, as the time since the run began.
-pub const START: RangeInclusive<Duration> = millis(0, LONGEST);
+pub const START: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// ZooKeeper's tick.
 pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
 /// The lock-delay. Chubby (section 2.4 of the paper) and Consul allow up to one minute.
@@ -35,30 +35,30 @@ pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
 /// The number of tries, where it is limited. The model runs each of them.
 pub const TRIES: RangeInclusive<u32> = 1..=5_000;
 /// The number of clients.
-pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MOST as u8;
+pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MAX as u8;
 /// The numbers of servers that Redlock can have; odd, so that a majority is clear.
 pub const NODES: [u8; 4] = [1, 3, 5, 7];
 /// The latest start of a fault.
-pub const LATEST: Time = Time::from_micros(LONGEST * 1_000);
+pub const MAX_FAULT_START: Time = Time::from_micros(MAX_MILLIS * 1_000);
 /// The length of a fault.
-pub const FAULT: RangeInclusive<Duration> = millis(0, LONGEST);
+pub const FAULT: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// How far a clock can be set: up to ten days.
 pub const JUMP: RangeInclusive<Duration> = millis(0, 864_000_000);
 /// The period of a scheduled job.
-pub const EVERY: RangeInclusive<Duration> = millis(1_000, LONGEST);
+pub const EVERY: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
 /// The minimum hold.
-pub const HOLD: RangeInclusive<Duration> = millis(0, LONGEST);
+pub const HOLD: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
 /// The time between two renewals, and the deadline for one.
-pub const RENEWAL: RangeInclusive<Duration> = millis(100, LONGEST);
+pub const RENEWAL: RangeInclusive<Duration> = millis(100, MAX_MILLIS);
 /// How long a server keeps the connection of a host that does not answer.
-pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, LONGEST);
+pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
 
 /// Whether the start and the extent of a fault are within their ranges.
-pub fn allow(fault: &Fault) -> bool {
+pub fn is_fault_in_range(fault: &Fault) -> bool {
     let start = match fault.start {
         Start::At(at) => at,
         Start::After { offset, .. } => Time::ZERO + offset,
     };
     let range = if let Extent::By(_) = fault.extent { JUMP } else { FAULT };
-    start <= LATEST && fault.extent.amount().is_none_or(|amount| range.contains(&amount))
+    start <= MAX_FAULT_START && fault.extent.amount().is_none_or(|amount| range.contains(&amount))
 }

@@ -3,7 +3,7 @@
 use locksim_model::Setup;
 
 use crate::params::Params;
-use crate::validity::Problem;
+use crate::validation::ValidationIssue;
 
 /// Valid parameters and their [`Setup`]. Only [`Params::resolve`] creates one.
 ///
@@ -28,7 +28,7 @@ impl Params {
     /// Dropping a setting that has nothing to act on does not count as that.
     pub fn try_resolve(&self) -> Option<Resolved> {
         let (params, problems) = self.validate();
-        problems.iter().all(Problem::is_harmless).then(|| Resolved::of(params))
+        problems.iter().all(ValidationIssue::is_ignorable).then(|| Resolved::of(params))
     }
 }
 
@@ -40,7 +40,7 @@ impl Default for Resolved {
 
 impl Resolved {
     fn of(params: Params) -> Resolved {
-        Resolved { params, setup: params.expand() }
+        Resolved { params, setup: params.to_setup() }
     }
 
     /// Returns the validated value of every URL key.
@@ -64,6 +64,6 @@ impl Resolved {
     /// Returns the same run as the scenario `custom`, whose faults can be edited one by one.
     #[must_use]
     pub fn to_custom(&self) -> Resolved {
-        Resolved { params: self.params.spell_out_scenario(&self.setup), setup: self.setup }
+        Resolved { params: self.params.to_custom_scenario(&self.setup), setup: self.setup }
     }
 }

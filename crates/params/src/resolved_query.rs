@@ -19,7 +19,7 @@ pub struct ResolvedQuery {
 impl Query {
     /// Validates the query's run, and the run with which it is compared.
     pub fn resolve(&self) -> ResolvedQuery {
-        let compared = self.other().map(|other| other.params.resolve());
+        let compared = self.compared_query().map(|other| other.params.resolve());
         ResolvedQuery { entered: *self, run: self.params.resolve(), compared }
     }
 }

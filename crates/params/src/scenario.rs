@@ -1,28 +1,30 @@
 //! Turns the parameters of a link into a [`Setup`]. This is the only place that expands a scenario.
 
 use locksim_model::{
-    AbortPolicy, Anchor, Check, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
-    Failover, Fault, FaultKind, FaultList, Policy, Profile, Protocol, Release, RenewalPolicy,
-    Route, ServerId, Setup, Start, Target, Time, Workload, WorkloadKind,
+    AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
+    FailoverMode, Fault, FaultKind, FaultList, Protocol, ReleasePolicy, RenewalPolicy, Route,
+    ServerId, ServiceProfile, Setup, Start, StorageCheck, StorageCheckKind, Target, Time, Workload,
+    WorkloadKind,
 };
 
 use super::choices::{
-    ClockSetting, JobOfA, Renewal, Restart, Scenario, SequencerCheck, ServiceOption, Shutdown,
+    ClientABehavior, ClockAdjustment, RenewalChoice, RestartMode, Scenario, SequencerCheck,
+    ServiceOption, ShutdownMode,
 };
 use super::params::Params;
 use super::ranges;
 
 /// How far into A's work its fault starts, if the work is long enough.
-const INTO_WORK: Duration = Duration::from_millis(250);
+const WORK_FAULT_OFFSET: Duration = Duration::from_millis(250);
 
 /// How long a server of Redlock takes to come back, if nothing holds it up.
-const QUICK_RESTART: Duration = Duration::from_millis(100);
+const MIN_RESTART_TIME: Duration = Duration::from_millis(100);
 
 /// How long a leader has led when its fault starts.
-const INTO_TERM: Duration = Duration::from_secs(2);
+const TERM_FAULT_OFFSET: Duration = Duration::from_secs(2);
 
 /// The shortest work of a leader. Without it, a leader could write endlessly in no time.
-const LEAST_UPDATE: Duration = Duration::from_millis(100);
+const MIN_LEADER_WORK: Duration = Duration::from_millis(100);
 
 /// What the key `pause` is the duration of. That depends on the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -45,19 +47,19 @@ impl Params {
     /// Whether a client that is shut down releases its lock.
     fn releases_at_shutdown(&self) -> bool {
         match self.shutdown {
-            Shutdown::Auto => self.profile().library_releases,
-            Shutdown::Release => true,
-            Shutdown::Keep => false,
+            ShutdownMode::Auto => self.profile().library_releases_at_shutdown,
+            ShutdownMode::Release => true,
+            ShutdownMode::Keep => false,
         }
     }
 
     /// When a client first asks for the lock.
-    fn start_of(&self, client: ClientId) -> Time {
-        match self.scenario == Scenario::Late && client == ClientId::B {
+    fn start_time(&self, client: ClientId) -> Time {
+        match self.scenario == Scenario::SchedulerSkew && client == ClientId::B {
             true => {
-                (self.starts.of(ClientId::A) + self.pause).min(Time::ZERO + *ranges::START.end())
+                (self.starts.get(ClientId::A) + self.pause).min(Time::ZERO + *ranges::START.end())
             }
-            false => self.starts.of(client),
+            false => self.starts.get(client),
         }
     }
 
@@ -65,10 +67,10 @@ impl Params {
     /// enough for all of them to expire.
     fn restart_delay(&self, setup: &Setup) -> Duration {
         match self.restart {
-            Restart::Delayed => {
+            RestartMode::Delayed => {
                 (setup.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
             }
-            Restart::Prompt => Duration::ZERO,
+            RestartMode::Immediate => Duration::ZERO,
         }
     }
 
@@ -80,10 +82,12 @@ impl Params {
             Scenario::Delay => Some(PauseMeaning::Delay),
             Scenario::Partition => Some(PauseMeaning::Partition),
             Scenario::Outage => Some(PauseMeaning::Outage),
-            Scenario::Late => Some(PauseMeaning::Skew),
-            Scenario::Custom => match self.job {
-                JobOfA::Works | JobOfA::Renews => Some(PauseMeaning::Work),
-                JobOfA::Same | JobOfA::Checks => None,
+            Scenario::SchedulerSkew => Some(PauseMeaning::Skew),
+            Scenario::Custom => match self.client_a {
+                ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal => {
+                    Some(PauseMeaning::Work)
+                }
+                ClientABehavior::Normal | ClientABehavior::ChecksLease => None,
             },
             Scenario::Normal
             | Scenario::Crash
@@ -96,10 +100,11 @@ impl Params {
     }
 
     /// Returns the run that these validated parameters stand for.
-    pub(crate) fn expand(&self) -> Setup {
-        let Params { interval, deadline, latency, jitter, seed, every, retry_job: retries, .. } =
-            *self;
-        let release = Release { unlock: self.unlock, hold: self.hold };
+    pub(crate) fn to_setup(&self) -> Setup {
+        let Params {
+            interval, deadline, latency, jitter, seed, every, retry_work: retries, ..
+        } = *self;
+        let release = ReleasePolicy { timing: self.unlock, min_hold: self.hold };
         let mut setup = Setup {
             service: self.lock_service(),
             workload: match self.workload {
@@ -108,7 +113,7 @@ impl Params {
                 WorkloadKind::Leader => Workload::Leader { retries },
             },
             check: self.storage_check(),
-            clients: Clients::new(self.clients, |id| self.client(id)),
+            clients: Clients::new(self.clients, |id| self.client_setup(id)),
             client_rules: ClientRules::Standard,
             interval,
             deadline,
@@ -116,7 +121,7 @@ impl Params {
             releases_at_shutdown: self.releases_at_shutdown(),
             latency,
             jitter,
-            slew: (self.clock == ClockSetting::Slew).then_some(self.slew),
+            slew: (self.clock == ClockAdjustment::Slew).then_some(self.slew),
             restart_delay: Duration::ZERO,
             faults: FaultList::default(),
             seed,
@@ -128,38 +133,43 @@ impl Params {
         setup.with_faults(faults.filter_map(|_, it| Some(setup.with_restart_delay(it))))
     }
 
-    fn storage_check(&self) -> Check {
-        let asks_service =
+    fn storage_check(&self) -> StorageCheck {
+        let validates_with_service =
             self.has_option(ServiceOption::Sequencer) && self.sequencer == SequencerCheck::Checked;
         match self.storage {
-            Policy::Any => Check::Nothing,
-            Policy::Fencing => Check::Fencing { on_reads: self.fence_reads, asks_service },
-            Policy::Conditional => Check::Version,
-            Policy::Value => Check::LockValue,
-            Policy::Idempotent => Check::IdempotencyKey,
-            Policy::Transaction => Check::Transaction,
+            StorageCheckKind::Unchecked => StorageCheck::Unchecked,
+            StorageCheckKind::Fencing => {
+                StorageCheck::Fencing { on_reads: self.fence_reads, validates_with_service }
+            }
+            StorageCheckKind::Conditional => StorageCheck::Conditional,
+            StorageCheckKind::LockValue => StorageCheck::LockValue,
+            StorageCheckKind::IdempotencyKey => StorageCheck::IdempotencyKey,
+            StorageCheckKind::Transaction => StorageCheck::Transaction,
         }
     }
 
-    fn client(&self, id: ClientId) -> ClientSetup {
-        let job = if id == ClientId::A { self.job_of_a() } else { JobOfA::Same };
+    fn client_setup(&self, id: ClientId) -> ClientSetup {
+        let job =
+            if id == ClientId::A { self.client_a_behavior() } else { ClientABehavior::Normal };
         let work = match job {
-            JobOfA::Same | JobOfA::Checks => self.work,
-            JobOfA::Works | JobOfA::Renews => self.pause,
+            ClientABehavior::Normal | ClientABehavior::ChecksLease => self.work,
+            ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal => self.pause,
         };
         let leads = self.workload.is_leader();
         ClientSetup {
-            start: self.start_of(id),
-            work: if leads { work.max(LEAST_UPDATE) } else { work },
+            start: self.start_time(id),
+            work: if leads { work.max(MIN_LEADER_WORK) } else { work },
             renewal: match self.renewal() {
-                Renewal::Off if job == JobOfA::Renews && self.profile().expires() => {
+                RenewalChoice::Off
+                    if job == ClientABehavior::LongWorkWithRenewal && self.profile().expires() =>
+                {
                     RenewalPolicy::Always
                 }
-                Renewal::Off => RenewalPolicy::Never,
-                Renewal::Work => RenewalPolicy::UntilWrite,
-                Renewal::On | Renewal::Auto => RenewalPolicy::Always,
+                RenewalChoice::Off => RenewalPolicy::Never,
+                RenewalChoice::DuringWork => RenewalPolicy::UntilWrite,
+                RenewalChoice::On | RenewalChoice::Auto => RenewalPolicy::Always,
             },
-            checks_lease: self.check || job == JobOfA::Checks,
+            checks_lease: self.check || job == ClientABehavior::ChecksLease,
             abort: if self.abort_on_lease_loss {
                 AbortPolicy::OnLocalExpiry
             } else if leads {
@@ -171,65 +181,71 @@ impl Params {
     }
 
     /// Returns the parameters of the scenario `custom` that expand to `setup`, as these do.
-    pub(crate) fn spell_out_scenario(&self, setup: &Setup) -> Params {
+    pub(crate) fn to_custom_scenario(&self, setup: &Setup) -> Params {
         let mut params = *self;
-        params.job = params.job_of_a();
+        params.client_a = params.client_a_behavior();
         params.starts =
-            params.starts.with(ClientId::B, params.start_of(ClientId::B).since(Time::ZERO));
-        if params.renewal() == Renewal::Work {
-            params.renew = Renewal::Work;
+            params.starts.with(ClientId::B, params.start_time(ClientId::B).since(Time::ZERO));
+        if params.renewal() == RenewalChoice::DuringWork {
+            params.renew = RenewalChoice::DuringWork;
         }
         if let Protocol::Keys(rules) = params.profile().protocol {
-            params.lag = rules.lag.unwrap_or(params.lag);
+            params.lag = rules.replication_lag.unwrap_or(params.lag);
         }
         params.faults = setup.faults;
-        (params.scenario, params.down) = (Scenario::Custom, Params::default().down);
+        (params.scenario, params.outage_mode) = (Scenario::Custom, Params::default().outage_mode);
         params
     }
 
     fn scenario_faults(&self, setup: &Setup) -> FaultList {
         use FaultKind::{
-            Delay, Failover as FailsOver, Hang, Jump, Partition, Restart, Revoke, Stop,
+            ClockJump, Delay, Failover as FailsOver, Hang, Partition, Restart, Revoke, Shutdown,
         };
         let (profile, a) = (setup.profile(), ClientId::A);
         let offset = match self.workload {
-            WorkloadKind::Update | WorkloadKind::Cron => INTO_WORK.min(setup.clients[a].work / 2),
-            // With its usual values, client-go renews at `INTO_TERM`. The fault comes after that.
-            WorkloadKind::Leader if profile.is_timed_by_waiters() => INTO_TERM + INTO_WORK,
-            WorkloadKind::Leader => INTO_TERM,
+            WorkloadKind::Update | WorkloadKind::Cron => {
+                WORK_FAULT_OFFSET.min(setup.clients[a].work / 2)
+            }
+            // With its usual values, client-go renews at `TERM_FAULT_OFFSET`. The fault comes after that.
+            WorkloadKind::Leader if profile.is_timed_by_waiters() => {
+                TERM_FAULT_OFFSET + WORK_FAULT_OFFSET
+            }
+            WorkloadKind::Leader => TERM_FAULT_OFFSET,
         };
-        let only = |fault: Fault, start| [fault.starting(start)].into();
+        let only = |fault: Fault, start| [fault.with_start(start)].into();
         let in_work = |fault| only(fault, Start::After { client: a, anchor: Anchor::Work, offset });
         let for_good = |kind| in_work(Fault::new(kind, Target::Client(a), Extent::Forever));
         let (length, lasting) = (self.pause, Extent::For(self.pause));
         let step = Extent::By(profile.finite_lease() + Duration::from_secs(1));
         match self.scenario {
-            Scenario::Normal | Scenario::Overrun | Scenario::Late => FaultList::default(),
+            Scenario::Normal | Scenario::Overrun | Scenario::SchedulerSkew => FaultList::default(),
             Scenario::Pause => in_work(Fault::pause(a, length)),
-            Scenario::CheckPause => only(Fault::pause(a, length), Start::on(a, Anchor::Checked)),
+            Scenario::CheckPause => {
+                only(Fault::pause(a, length), Start::at_anchor(a, Anchor::Checked))
+            }
             Scenario::Delay => {
                 let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), lasting);
-                only(delay, Start::on(a, Anchor::Write))
+                only(delay, Start::at_anchor(a, Anchor::Write))
             }
             Scenario::Crash => in_work(Fault::crash(a)),
             Scenario::Partition => {
                 in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
             }
-            Scenario::Outage => in_work(self.down.lasting(length)),
+            Scenario::Outage => in_work(self.outage_mode.to_fault(length)),
             Scenario::Hang => for_good(Hang),
-            Scenario::Stop => for_good(Stop),
+            Scenario::Stop => for_good(Shutdown),
             Scenario::Revoke => for_good(Revoke),
-            Scenario::ClockJump if profile.goes_by_client_clocks() => {
-                [Fault::new(Jump, Target::Client(ClientId::B), step)].into()
+            Scenario::ClockJump if profile.uses_client_clocks() => {
+                [Fault::new(ClockJump, Target::Client(ClientId::B), step)].into()
             }
             Scenario::ClockJump => {
-                with_bare_majority(&profile, |last| Fault::new(Jump, last, step))
+                bare_majority_faults(&profile, |last| Fault::new(ClockJump, last, step))
             }
-            Scenario::Failover => with_bare_majority(&profile, |last| match profile.failover {
-                Failover::Election | Failover::Promotion => {
+            Scenario::Failover => bare_majority_faults(&profile, |last| match profile.failover {
+                FailoverMode::Election | FailoverMode::Promotion => {
                     Fault::new(FailsOver, Target::Service, Extent::Instant)
                 }
-                Failover::Restart => Fault::new(Restart, last, Extent::For(QUICK_RESTART)),
+                FailoverMode::Restart => Fault::new(Restart, last, Extent::For(MIN_RESTART_TIME)),
             }),
             Scenario::Custom => self.faults,
         }
@@ -238,7 +254,7 @@ impl Params {
 
 /// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
 /// one of them.
-fn with_bare_majority(profile: &Profile, fault: impl Fn(Target) -> Fault) -> FaultList {
+fn bare_majority_faults(profile: &ServiceProfile, fault: impl Fn(Target) -> Fault) -> FaultList {
     let (a, reached) = (ClientId::A, profile.majority());
     let cut = |server| {
         Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
@@ -246,6 +262,6 @@ fn with_bare_majority(profile: &Profile, fault: impl Fn(Target) -> Fault) -> Fau
     let cuts = ServerId::first(profile.servers).skip(reached.into()).map(cut);
     let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
     // There are fewer servers than places in the list.
-    FaultList::of(cuts.chain([fault(last).starting(Start::on(a, Anchor::Acquired))]))
+    FaultList::of(cuts.chain([fault(last).with_start(Start::at_anchor(a, Anchor::Acquired))]))
         .unwrap_or_default()
 }

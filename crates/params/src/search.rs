@@ -3,14 +3,14 @@
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{FaultKind, Property, Setup};
 
+use crate::analysis_request::{AnalysisKind, AnalysisOptions};
 use crate::choices::Scenario;
-use crate::inquiry::{Details, Inquiry};
 use crate::keyword::Keyword;
 use crate::ranges;
 use crate::resolved::Resolved;
 
 /// The keyword for the empty set of fault kinds.
-const NO_KIND: &str = "none";
+const NONE_KEYWORD: &str = "none";
 
 impl Resolved {
     /// Returns the run to which a search adds faults. It keeps the faults of the scenario `custom`, but
@@ -25,7 +25,7 @@ impl Resolved {
     /// Returns the schedules that a search of this run tries. They include faults as long as those of
     /// the scenario, and only faults that a URL can express.
     pub fn search_space(&self, bounds: Bounds) -> SearchSpace {
-        let longest = self.setup().faults.iter().map(|fault| fault.length()).max();
+        let longest = self.setup().faults.iter().map(|fault| fault.duration()).max();
         SearchSpace::new(self.search_base(), bounds)
             .covering(longest.unwrap_or_default())
             .with_horizon(*ranges::FAULT.end())
@@ -39,17 +39,17 @@ impl Resolved {
 /// Names the word that is not a fault kind, and lists those that are.
 pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
     let mut kinds = FaultKinds::NONE;
-    if text == NO_KIND {
+    if text == NONE_KEYWORD {
         return Ok(kinds);
     }
     for word in text.split(separator) {
-        let kind = FaultKind::from_word(word).ok_or_else(|| {
-            let allowed = FaultKind::WORDS.join(&separator.to_string());
+        let kind = FaultKind::from_keyword(word).ok_or_else(|| {
+            let allowed = FaultKind::KEYWORDS.join(&separator.to_string());
             let what = match word {
                 "" => "needs a value".into(),
                 _ => format!("{word} is no kind of fault"),
             };
-            format!("{what}: it takes some of {allowed}, or {NO_KIND}.")
+            format!("{what}: it takes some of {allowed}, or {NONE_KEYWORD}.")
         })?;
         kinds = kinds.with(kind, true);
     }
@@ -62,8 +62,8 @@ pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
 ///
 /// Names the word, and lists those that are allowed.
 pub fn parse_property(word: &str) -> Result<Property, String> {
-    Property::SEARCHABLE.iter().copied().find(|it| it.word() == word).ok_or_else(|| {
-        let words: Vec<&str> = Property::SEARCHABLE.iter().map(|it| it.word()).collect();
+    Property::SEARCHABLE.iter().copied().find(|it| it.keyword() == word).ok_or_else(|| {
+        let words: Vec<&str> = Property::SEARCHABLE.iter().map(|it| it.keyword()).collect();
         format!("{word} is not possible: it takes one of {}.", words.join(", "))
     })
 }
@@ -82,10 +82,10 @@ pub fn parse_max_faults(text: &str) -> Result<u8, String> {
 }
 
 /// The text form is `overwritten:2:pause.delay`. Parts that are missing at the end have their defaults.
-impl Details for Bounds {
-    const INQUIRY: Inquiry = Inquiry::Search;
+impl AnalysisOptions for Bounds {
+    const KIND: AnalysisKind = AnalysisKind::Search;
 
-    fn read(text: &str) -> Result<Bounds, String> {
+    fn parse(text: &str) -> Result<Bounds, String> {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
         if let Some(word) = parts.next() {
@@ -104,10 +104,10 @@ impl Details for Bounds {
     }
 
     fn print(&self) -> String {
-        let mut text = format!("{}:{}", self.property.word(), self.max_faults);
+        let mut text = format!("{}:{}", self.property.keyword(), self.max_faults);
         if self.kinds != FaultKinds::default_for(self.property) {
-            let kinds: Vec<&str> = self.kinds.iter().map(FaultKind::word).collect();
-            let kinds = if kinds.is_empty() { NO_KIND.into() } else { kinds.join(".") };
+            let kinds: Vec<&str> = self.kinds.iter().map(FaultKind::keyword).collect();
+            let kinds = if kinds.is_empty() { NONE_KEYWORD.into() } else { kinds.join(".") };
             text = format!("{text}:{kinds}");
         }
         text

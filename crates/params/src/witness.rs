@@ -1,13 +1,13 @@
 //! Converts a setup that the model has found back into URL parameters.
 
-use locksim_model::{AbortPolicy, ClientId, Polling, Protocol, RenewalPolicy, Setup, Time};
+use locksim_model::{AbortPolicy, ClientId, PollingPolicy, Protocol, RenewalPolicy, Setup, Time};
 
-use crate::choices::{JobOfA, Renewal};
+use crate::choices::{ClientABehavior, RenewalChoice};
 use crate::params::Params;
 use crate::resolved::Resolved;
 use crate::schema::{self, KEYS};
-use crate::starts::Starts;
-use crate::{Query, defaults};
+use crate::start_times::StartTimes;
+use crate::{Query, default_query};
 
 impl Resolved {
     /// Returns minimal parameters that resolve to exactly `witness`, which the search or the limits
@@ -19,12 +19,13 @@ impl Resolved {
     pub fn reproduce(&self, witness: &Setup) -> Option<Resolved> {
         let base = with_values_of(*self.to_custom().params(), witness);
         let renewal = match witness.clients[ClientId::B].renewal {
-            RenewalPolicy::Never => Renewal::Off,
-            RenewalPolicy::UntilWrite => Renewal::Work,
-            RenewalPolicy::Always => Renewal::On,
+            RenewalPolicy::Never => RenewalChoice::Off,
+            RenewalPolicy::UntilWrite => RenewalChoice::DuringWork,
+            RenewalPolicy::Always => RenewalChoice::On,
         };
-        let mut jobs =
-            JobOfA::ALL.iter().map(|&job| Params { job, renew: renewal, ..base }.resolve());
+        let mut jobs = ClientABehavior::ALL
+            .iter()
+            .map(|&client_a| Params { client_a, renew: renewal, ..base }.resolve());
         jobs.find(|it| it.setup() == witness).map(minimized)
     }
 
@@ -56,16 +57,16 @@ impl Resolved {
 /// Copies every value that the search and the limits can change.
 fn with_values_of(base: Params, witness: &Setup) -> Params {
     let (a, b) = (witness.clients[ClientId::A], witness.clients[ClientId::B]);
-    let starts = witness.client_ids().fold(Starts::default(), |starts, id| {
+    let starts = witness.client_ids().fold(StartTimes::default(), |starts, id| {
         starts.with(id, witness.clients[id].start.since(Time::ZERO))
     });
-    let (tries, unlucky) = match witness.profile().protocol {
+    let (tries, worst_backoff) = match witness.profile().protocol {
         Protocol::Keys(rules) => {
-            let Polling { tries, is_unlucky, .. } = rules.polling;
-            (tries, is_unlucky)
+            let PollingPolicy { max_attempts, worst_case_backoff, .. } = rules.polling;
+            (max_attempts, worst_case_backoff)
         }
-        Protocol::Record(rules) => (base.tries, rules.is_unlucky),
-        Protocol::Sessions(_) | Protocol::Connection(_) => (base.tries, base.unlucky),
+        Protocol::Record(rules) => (base.tries, rules.worst_case_backoff),
+        Protocol::Sessions(_) | Protocol::Connection(_) => (base.tries, base.worst_backoff),
     };
     Params {
         clients: witness.clients.count(),
@@ -73,7 +74,7 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         work: b.work,
         pause: a.work,
         abort_on_lease_loss: b.abort == AbortPolicy::OnLocalExpiry,
-        hold: witness.workload.hold(),
+        hold: witness.workload.min_hold(),
         interval: witness.interval,
         deadline: witness.deadline,
         latency: witness.latency,
@@ -81,17 +82,17 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         seed: witness.seed,
         faults: witness.faults,
         tries,
-        unlucky,
+        worst_backoff,
         ..base
     }
 }
 
 /// Resets every key that does not affect the setup to its default.
 fn minimized(mut run: Resolved) -> Resolved {
-    let defaults = defaults(run.params().library).params;
+    let defaults = default_query(run.params().library).params;
     let kept = [&schema::SERVICE, &schema::SCENARIO];
     loop {
-        let keys = KEYS.iter().filter(|key| key.is_of_run() && !kept.contains(key));
+        let keys = KEYS.iter().filter(|key| key.affects_run() && !kept.contains(key));
         let changed = keys.filter(|key| run.params().get(key) != defaults.get(key));
         let mut shorter = changed.map(|key| run.edit(|params| params.set(key, defaults.get(key))));
         match shorter.find(|it| *it != run && it.setup() == run.setup()) {

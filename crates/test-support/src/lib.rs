@@ -10,12 +10,12 @@ use std::sync::LazyLock;
 
 use locksim_model::search::{Bounds, Search};
 use locksim_model::{
-    ClientId, Duration, Ended, Event, EventKind, OutcomeClass, Profile, Service, ServiceKind, Span,
-    SpanKind, Time, Token, Trace, Write,
+    ClientId, Duration, Event, EventKind, LockEndReason, OutcomeClass, Service, ServiceKind,
+    ServiceProfile, Span, SpanKind, Time, Token, Trace, Write,
 };
-use locksim_params::{Details, Params, Query, Resolved, ResolvedQuery};
+use locksim_params::{AnalysisOptions, Params, Query, Resolved, ResolvedQuery};
 pub use random::{
-    any_setups, custom_setups, long_setups, mixed_setups, sample, setups, small_setups_with,
+    any_setups, custom_setups, long_setups, mixed_setups, sample, small_setups_with, update_setups,
     workload_setups,
 };
 
@@ -26,17 +26,17 @@ pub const B: ClientId = ClientId::B;
 
 /// A trace, and the parameters that made it.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Played {
+pub struct SimulatedRun {
     /// The validated parameters and their setup.
     pub resolved: Resolved,
     /// The events and the outcome.
     pub trace: Trace,
 }
 
-impl Played {
+impl SimulatedRun {
     /// Simulates a run.
-    pub fn of(resolved: &Resolved) -> Played {
-        Played { resolved: *resolved, trace: Trace::of(*resolved.setup()) }
+    pub fn of(resolved: &Resolved) -> SimulatedRun {
+        SimulatedRun { resolved: *resolved, trace: Trace::of(*resolved.setup()) }
     }
 
     /// Returns the validated value of every URL key.
@@ -45,7 +45,7 @@ impl Played {
     }
 }
 
-impl std::ops::Deref for Played {
+impl std::ops::Deref for SimulatedRun {
     type Target = Trace;
 
     fn deref(&self) -> &Trace {
@@ -54,46 +54,47 @@ impl std::ops::Deref for Played {
 }
 
 /// Runs what the test describes.
-pub fn run(params: Params) -> Played {
-    Played::of(&params.try_resolve().expect("the test's parameters are possible"))
+pub fn run(params: Params) -> SimulatedRun {
+    SimulatedRun::of(&params.try_resolve().expect("the test's parameters are possible"))
 }
 
 /// Runs what a link says.
-pub fn linked(link: &str) -> Played {
-    run(query(link).params)
+pub fn run_query(link: &str) -> SimulatedRun {
+    run(parse_query(link).params)
 }
 
 /// Parses a query string that must not produce any notice.
-pub fn query(link: &str) -> ResolvedQuery {
+pub fn parse_query(link: &str) -> ResolvedQuery {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
     query
 }
 
 /// Returns the run of a query string that must not produce any notice.
-pub fn resolved(link: &str) -> Resolved {
-    *query(link).run()
+pub fn resolve_query(link: &str) -> Resolved {
+    *parse_query(link).run()
 }
 
 /// The link of a setup.
-pub fn link(params: &Params) -> String {
+pub fn query_string(params: &Params) -> String {
     Query::from(*params).print()
 }
 
-fn services_that(are: fn(&Profile) -> bool) -> Vec<ServiceKind> {
+fn services_where(are: fn(&ServiceProfile) -> bool) -> Vec<ServiceKind> {
     let are = |service: &ServiceKind| are(&Service::new(*service, seconds(5)).profile());
     ServiceKind::ALL.iter().copied().filter(are).collect()
 }
 
 /// The services that hand out fencing tokens.
-pub fn with_tokens() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(|it| it.has_tokens));
-    &FOUND
+pub fn services_with_tokens() -> &'static [ServiceKind] {
+    static SERVICES: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_where(|it| it.has_tokens));
+    &SERVICES
 }
 
 /// The services that end a lease of 5 s by themselves, in time for the default freeze of 8 s.
 /// `crates/model/tests/it/everyday_locks.rs` has the examples for the others.
-pub const PROMPT: &[ServiceKind] = &[
+pub const FAST_EXPIRY_SERVICES: &[ServiceKind] = &[
     ServiceKind::Etcd,
     ServiceKind::ZooKeeper,
     ServiceKind::Chubby,
@@ -102,12 +103,13 @@ pub const PROMPT: &[ServiceKind] = &[
     ServiceKind::ShedLock,
 ];
 /// Those of them that keep a queue of sessions.
-pub const PROMPT_QUEUES: &[ServiceKind] = PROMPT.split_at(3).0;
+pub const FAST_EXPIRY_SESSION_SERVICES: &[ServiceKind] = FAST_EXPIRY_SERVICES.split_at(3).0;
 
 /// The services whose clients hold the lock under a random value.
-pub fn with_values() -> &'static [ServiceKind] {
-    static FOUND: LazyLock<Vec<ServiceKind>> = LazyLock::new(|| services_that(|it| it.has_values));
-    &FOUND
+pub fn services_with_lock_values() -> &'static [ServiceKind] {
+    static SERVICES: LazyLock<Vec<ServiceKind>> =
+        LazyLock::new(|| services_where(|it| it.has_lock_values));
+    &SERVICES
 }
 
 /// A length in seconds.
@@ -121,28 +123,28 @@ pub fn millis(millis: u64) -> Duration {
 }
 
 /// An instant in milliseconds.
-pub fn at(millis: u64) -> Time {
+pub fn at_millis(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
 /// The moment of the first event of a kind.
-pub fn first(trace: &Trace, is: impl Fn(&Event) -> bool) -> Time {
+pub fn first_event_time(trace: &Trace, is: impl Fn(&Event) -> bool) -> Time {
     let event = trace.events.iter().find(|event| is(event));
     event.unwrap_or_else(|| panic!("no such event in {:#?}", trace.events)).at
 }
 
 /// Whether there is an event of a kind.
-pub fn has(trace: &Trace, is: impl Fn(EventKind) -> bool) -> bool {
+pub fn has_event(trace: &Trace, is: impl Fn(EventKind) -> bool) -> bool {
     trace.events.iter().any(|event| is(event.kind))
 }
 
 /// Returns when the lock of a client first ends for the given reason.
-pub fn ended(trace: &Trace, me: ClientId, why: Ended) -> Time {
-    first(trace, |event| event.kind == EventKind::Ended { client: me, why })
+pub fn lock_end_time(trace: &Trace, me: ClientId, reason: LockEndReason) -> Time {
+    first_event_time(trace, |event| event.kind == EventKind::LockEnded { client: me, reason })
 }
 
 /// Returns the time, fencing token and local lease deadline of a client's first acquisition.
-pub fn acquired(trace: &Trace, me: ClientId) -> (Time, Option<Token>, Time) {
+pub fn first_acquisition(trace: &Trace, me: ClientId) -> (Time, Option<Token>, Time) {
     let found = trace.events.iter().find_map(|event| match event.kind {
         EventKind::Acquired { token, until, .. } if event.client() == Some(me) => {
             Some((event.at, token, until))
@@ -163,12 +165,12 @@ pub fn writes(trace: &Trace) -> Vec<(Write, bool)> {
 }
 
 /// Who wrote, in order, and whether the storage took it.
-pub fn fates(trace: &Trace) -> Vec<(ClientId, bool)> {
+pub fn write_results(trace: &Trace) -> Vec<(ClientId, bool)> {
     writes(trace).iter().map(|(write, taken)| (write.client, *taken)).collect()
 }
 
 /// Who is stored in the end, and the headline.
-pub fn ending(trace: &Trace) -> (Option<ClientId>, OutcomeClass) {
+pub fn final_outcome(trace: &Trace) -> (Option<ClientId>, OutcomeClass) {
     (trace.outcome.stored, trace.outcome.class())
 }
 
@@ -178,7 +180,7 @@ pub fn spans_of(trace: &Trace, kind: SpanKind) -> Vec<Span> {
 }
 
 /// Two spans of different clients that have more than an instant in common.
-pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
+pub fn find_overlap(spans: &[Span]) -> Option<(Span, Span)> {
     spans.iter().enumerate().find_map(|(index, one)| {
         let meets = |other: &&Span| {
             one.client != other.client && one.from.max(other.from) < one.to.min(other.to)
@@ -189,23 +191,23 @@ pub fn overlap(spans: &[Span]) -> Option<(Span, Span)> {
 
 /// Returns the search that the page and the command line start for a run.
 pub fn start_search(run: &Resolved, bounds: Bounds) -> Search {
-    Search::within(run.search_space(bounds))
+    Search::from_space(run.search_space(bounds))
 }
 
 /// Parses search bounds that must be valid.
-pub fn bounds(text: &str) -> Bounds {
-    Bounds::read(text).expect("the test's bounds are possible")
+pub fn parse_bounds(text: &str) -> Bounds {
+    Bounds::parse(text).expect("the test's bounds are possible")
 }
 
 /// A query in which a scheduled job outlasts its lock.
-pub const OVERRUN: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
+pub const OVERRUN_QUERY: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
 
 /// A query in which a network partition causes a split brain.
-pub const TWO_LEADERS: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
+pub const SPLIT_BRAIN_QUERY: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
 
 /// Returns whether two clients work at the same time, judging by the spans and not by the outcome.
 /// A client that ever hangs is ignored.
-fn has_two_at_work(trace: &Trace) -> bool {
+fn has_concurrent_work(trace: &Trace) -> bool {
     let (beliefs, pauses) = (spans_of(trace, SpanKind::Belief), spans_of(trace, SpanKind::Pause));
     let has_hung =
         |id| trace.events.iter().any(|it| it.client() == Some(id) && it.kind == EventKind::Hung);
@@ -218,10 +220,10 @@ fn has_two_at_work(trace: &Trace) -> bool {
 }
 
 /// Returns random runs of jobs and leaders in which two clients work at the same time.
-pub fn runs_with_concurrent_work() -> impl Iterator<Item = Played> {
+pub fn runs_with_concurrent_work() -> impl Iterator<Item = SimulatedRun> {
     let runs = sample(workload_setups()).filter(|it| it.workload.repeats()).map(run);
     let short = runs.filter(|it| it.events.len() < 2_000);
-    short.filter(|it| has_two_at_work(it)).take(sweep::inputs(200))
+    short.filter(|it| has_concurrent_work(it)).take(sweep::input_count(200))
 }
 
 /// Returns a run without faults in which a transaction pool in front of PostgreSQL leads to `class`.
@@ -229,8 +231,8 @@ pub fn runs_with_concurrent_work() -> impl Iterator<Item = Played> {
 /// # Panics
 ///
 /// If none of the first 20 seeds does.
-pub fn pooled_run(class: OutcomeClass) -> Played {
+pub fn pooled_run(class: OutcomeClass) -> SimulatedRun {
     let with_seed =
-        |seed| linked(&format!("service=postgres&scenario=normal&pool=transaction&seed={seed}"));
+        |seed| run_query(&format!("service=postgres&scenario=normal&pool=transaction&seed={seed}"));
     (0..20).map(with_seed).find(|it| it.outcome.class() == class).expect("a seed shows it")
 }

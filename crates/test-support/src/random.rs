@@ -8,8 +8,8 @@ use locksim_model::{
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{
-    ClockSetting, KEYS, Key, Kind, Params, Pool, Query, Renewal, Restart, Scenario, SequencerCheck,
-    Starts, TokenSource, Value, policies, ranges,
+    ClockAdjustment, KEYS, Key, Params, PoolMode, Query, RenewalChoice, RestartMode, Scenario,
+    SequencerCheck, StartTimes, TokenSource, Value, ValueKind, ranges, storage_policies,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -17,11 +17,11 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
 /// Hours take many steps, so only [`long_setups`] has them.
-const MINUTES: RangeInclusive<Duration> =
+const UP_TO_FIVE_MINUTES: RangeInclusive<Duration> =
     RangeInclusive::new(Duration::ZERO, Duration::from_secs(300));
 
 /// A length within a range: its ends, something near them, or anything between.
-fn lengths(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
+fn durations(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
     let (least, most) = (range.start().as_micros(), range.end().as_micros());
     let near = (most - least).min(2_000_000);
     prop_oneof![
@@ -35,16 +35,19 @@ fn lengths(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
 }
 
 /// Mostly the usual value, or else another.
-fn mostly(usual: Duration, range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
-    prop_oneof![3 => Just(usual), 1 => lengths(range)]
+fn mostly_default(
+    usual: Duration,
+    range: RangeInclusive<Duration>,
+) -> impl Strategy<Value = Duration> {
+    prop_oneof![3 => Just(usual), 1 => durations(range)]
 }
 
-fn choice<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strategy<Value = T> {
+fn one_of<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strategy<Value = T> {
     proptest::sample::select(all)
 }
 
 /// A length up to `most`: mostly in quarters of a second, else in milliseconds or microseconds.
-fn up_to(most: Duration) -> impl Strategy<Value = Duration> {
+fn durations_up_to(most: Duration) -> impl Strategy<Value = Duration> {
     let most = most.as_micros();
     prop_oneof![
         3 => (0..=most / 250_000).prop_map(|quarters| quarters * 250_000),
@@ -56,25 +59,43 @@ fn up_to(most: Duration) -> impl Strategy<Value = Duration> {
 
 /// The kinds of faults that leave a lock's promises intact. An endless hang or a forced unlock does
 /// not. Freezes and late messages come twice, since they do most.
-const LOCK_KINDS: &[FaultKind] = {
+const LOCK_FAULT_KINDS: &[FaultKind] = {
     use FaultKind::*;
-    &[Pause, Pause, Crash, Delay, Delay, Lose, Partition, Jump, Back, Restart, Split, Failover]
+    &[
+        Pause,
+        Pause,
+        Crash,
+        Delay,
+        Delay,
+        MessageLoss,
+        Partition,
+        ClockJump,
+        ClockRollback,
+        Restart,
+        SplitBrain,
+        Failover,
+    ]
 };
 
 /// A fault. It starts early and is short, so that several of them affect one run.
 fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
     let start = prop_oneof![
-        2 => up_to(Duration::from_secs(12)).prop_map(|after| (None, after)),
-        3 => (choice(Anchor::ALL), up_to(Duration::from_secs(2)))
+        2 => durations_up_to(Duration::from_secs(12)).prop_map(|after| (None, after)),
+        3 => (one_of(Anchor::ALL), durations_up_to(Duration::from_secs(2)))
             .prop_map(|(anchor, offset)| (Some(anchor), offset)),
     ];
-    let parts =
-        (choice(kinds), any::<[Index; 3]>(), any::<bool>(), up_to(Duration::from_secs(20)), start);
+    let parts = (
+        one_of(kinds),
+        any::<[Index; 3]>(),
+        any::<bool>(),
+        durations_up_to(Duration::from_secs(20)),
+        start,
+    );
     parts.prop_map(|(kind, [group, target, extent], has_several, amount, (anchor, offset))| {
         let rules = kind.rules();
         // Most services have one server, and a fault of another one would be left out.
         let servers = if has_several { 5 } else { 1 };
-        let target = *target.get(&group.get(rules.targets).all(ClientId::MOST as u8, servers));
+        let target = *target.get(&group.get(rules.targets).targets(ClientId::MAX as u8, servers));
         // A start that is tied to a job means the job of the client that the fault happens to, as
         // in links.
         let client = target.client().unwrap_or(ClientId::A);
@@ -88,25 +109,25 @@ fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
 
 fn fault_lists() -> impl Strategy<Value = FaultList> {
     prop_oneof![
-        6 => proptest::collection::vec(faults(LOCK_KINDS), 0..5),
-        1 => proptest::collection::vec(faults(LOCK_KINDS), 5..=FaultList::MOST),
+        6 => proptest::collection::vec(faults(LOCK_FAULT_KINDS), 0..5),
+        1 => proptest::collection::vec(faults(LOCK_FAULT_KINDS), 5..=FaultList::MAX),
     ]
     .prop_map(|faults| FaultList::of(faults).expect("there is room"))
 }
 
 prop_compose! {
-    fn options()(
-        [mark, check, obey, dbtime] in any::<[bool; 4]>(),
-        renew in choice(Renewal::ALL),
+    fn random_options()(
+        [mark, check, obey, db_time] in any::<[bool; 4]>(),
+        renew in one_of(RenewalChoice::ALL),
         // These mistakes are rare in practice. Here, each of them is in a quarter of the runs.
         [release, extend, recheck, again, pool, seldom] in [0..4_u8, 0..4, 0..4, 0..4, 0..4, 0..4],
-        token in choice(TokenSource::ALL),
-        clock in choice(ClockSetting::ALL),
-        sequencer in choice(SequencerCheck::ALL),
-        restart in choice(Restart::ALL),
+        token in one_of(TokenSource::ALL),
+        clock in one_of(ClockAdjustment::ALL),
+        sequencer in one_of(SequencerCheck::ALL),
+        restart in one_of(RestartMode::ALL),
         slew in prop_oneof![Just(500), Just(ranges::SLEW.end().get())].prop_map(Ppm::new),
-        lag in mostly(Params::default().lag, ranges::LAG),
-        lockdelay in mostly(Duration::ZERO, ranges::LOCK_DELAY),
+        lag in mostly_default(Params::default().lag, ranges::LAG),
+        lockdelay in mostly_default(Duration::ZERO, ranges::LOCK_DELAY),
     ) -> Params {
         let care = |rare| if rare == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
         Params {
@@ -121,33 +142,33 @@ prop_compose! {
                 _ => RenewMode::Safe,
             },
             recheck: recheck != 0,
-            retry_job: again == 0,
+            retry_work: again == 0,
             token,
             clock,
             sequencer,
             restart,
             slew,
             lag,
-            lockdelay: (seldom != 0).then_some(lockdelay),
-            pool: if pool == 0 { Pool::Transaction } else { Pool::Session },
-            dbtime,
+            lock_delay: (seldom != 0).then_some(lockdelay),
+            pool: if pool == 0 { PoolMode::Transaction } else { PoolMode::Session },
+            db_time,
             ..Params::default()
         }
     }
 }
 
 prop_compose! {
-    fn numbers()(
-        options in options(),
-        lease in mostly(Params::default().lease, *ranges::LEASE.start()..=Duration::from_secs(120)),
-        pause in mostly(Params::default().pause, MINUTES),
-        work in mostly(Params::default().work, MINUTES),
-        latency in mostly(Params::default().latency, ranges::LATENCY),
-        jitter in mostly(Params::default().jitter, ranges::LATENCY),
-        tick in mostly(Params::default().tick, ranges::TICK),
-        retry in mostly(Params::default().retry, ranges::RETRY),
+    fn random_numbers()(
+        options in random_options(),
+        lease in mostly_default(Params::default().lease, *ranges::LEASE.start()..=Duration::from_secs(120)),
+        pause in mostly_default(Params::default().pause, UP_TO_FIVE_MINUTES),
+        work in mostly_default(Params::default().work, UP_TO_FIVE_MINUTES),
+        latency in mostly_default(Params::default().latency, ranges::LATENCY),
+        jitter in mostly_default(Params::default().jitter, ranges::LATENCY),
+        tick in mostly_default(Params::default().tick, ranges::TICK),
+        retry in mostly_default(Params::default().retry, ranges::RETRY),
         clients in ranges::CLIENTS,
-        nodes in choice(&ranges::NODES),
+        nodes in one_of(&ranges::NODES),
         seed in any::<u32>(),
     ) -> Params {
         Params {
@@ -168,11 +189,11 @@ prop_compose! {
 
 prop_compose! {
     /// One update, with any scenario of its own.
-    pub fn setups()(
-        numbers in numbers(),
-        service in choice(ServiceKind::ALL),
-        scenario in proptest::sample::select([Scenario::of(WorkloadKind::Update), &[Scenario::Custom]].concat()),
-        storage in choice(policies(WorkloadKind::Update)),
+    pub fn update_setups()(
+        numbers in random_numbers(),
+        service in one_of(ServiceKind::ALL),
+        scenario in proptest::sample::select([Scenario::for_workload(WorkloadKind::Update), &[Scenario::Custom]].concat()),
+        storage in one_of(storage_policies(WorkloadKind::Update)),
         faults in fault_lists(),
     ) -> Params {
         *Params { service, scenario, storage, faults, ..numbers }.resolve().params()
@@ -183,9 +204,9 @@ prop_compose! {
     /// Custom runs on one of these services. Most lengths are the usual ones, so that the faults
     /// make the difference.
     pub fn custom_setups(services: &'static [ServiceKind])(
-        options in options(),
-        service in choice(services),
-        storage in choice(policies(WorkloadKind::Update)),
+        options in random_options(),
+        service in one_of(services),
+        storage in one_of(storage_policies(WorkloadKind::Update)),
         faults in fault_lists(),
         clients in ranges::CLIENTS,
         lease in prop_oneof![2 => Just(5_u64), 1 => 2..8_u64],
@@ -205,7 +226,7 @@ prop_compose! {
             work: Duration::from_millis(work),
             latency: Duration::from_millis(latency),
             jitter: Duration::from_millis(jitter),
-            lockdelay: Some(Duration::from_secs(lockdelay)),
+            lock_delay: Some(Duration::from_secs(lockdelay)),
             seed,
             ..options
         }.resolve().params()
@@ -216,38 +237,40 @@ prop_compose! {
 fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     let short = |range: &RangeInclusive<Duration>, millis| {
         let least = *range.start();
-        up_to(Duration::from_millis(millis))
-            .prop_map(move |more| Value::Length(least + more))
+        durations_up_to(Duration::from_millis(millis))
+            .prop_map(move |more| Value::Duration(least + more))
             .boxed()
     };
-    let or_default = |other| prop_oneof![2 => Just(key.default()), 1 => other].boxed();
+    let or_default = |other| prop_oneof![2 => Just(key.default_value()), 1 => other].boxed();
     match &key.kind {
-        Kind::Choice(words) => choice(words).prop_map(Value::Word).boxed(),
-        Kind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
-        Kind::Seconds(range) => short(range, 3_000),
-        Kind::SecondsOr(range, word) => {
-            let words = if key.default() == Value::Word(word) { 12 } else { 1 };
-            prop_oneof![8 => short(range, 3_000), words => Just(Value::Word(word))].boxed()
+        ValueKind::Choice(words) => one_of(words).prop_map(Value::Keyword).boxed(),
+        ValueKind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
+        ValueKind::Seconds(range) => short(range, 3_000),
+        ValueKind::SecondsOr(range, word) => {
+            let words = if key.default_value() == Value::Keyword(word) { 12 } else { 1 };
+            prop_oneof![8 => short(range, 3_000), words => Just(Value::Keyword(word))].boxed()
         }
-        Kind::Millis(range) => or_default(short(range, 300)),
-        Kind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
-        Kind::IntegerOr(range, _) => {
+        ValueKind::Millis(range) => or_default(short(range, 300)),
+        ValueKind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
+        ValueKind::IntegerOr(range, _) => {
             or_default((*range.start()..40).prop_map(Value::Number).boxed())
         }
-        Kind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
+        ValueKind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
             .prop_map(|list| Value::Faults(FaultList::of(list).expect("there is room")))
             .boxed(),
-        Kind::Starts => or_default(
-            up_to(Duration::from_secs(2))
-                .prop_map(|at| Value::Starts(Starts::default().with(ClientId::A, at)))
+        ValueKind::Starts => or_default(
+            durations_up_to(Duration::from_secs(2))
+                .prop_map(|at| Value::Starts(StartTimes::default().with(ClientId::A, at)))
                 .boxed(),
         ),
-        Kind::Controls | Kind::Quiz | Kind::Ask => Just(key.default()).boxed(),
+        ValueKind::Controls | ValueKind::Quiz | ValueKind::Analysis => {
+            Just(key.default_value()).boxed()
+        }
     }
 }
 
 /// The keys that get a draw. The veil is no part of a run, and a draw for it would shift every sample.
-fn keys() -> impl Iterator<Item = &'static Key> {
+fn sampled_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.name != "veil")
 }
 
@@ -259,12 +282,12 @@ fn small_setups() -> impl Strategy<Value = Params> {
 /// The same, but only some keys are drawn. The others have their defaults.
 pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
     let value = |key: &'static Key| {
-        if is_drawn(key) { small_value(key) } else { Just(key.default()).boxed() }
+        if is_drawn(key) { small_value(key) } else { Just(key.default_value()).boxed() }
     };
-    let values: Vec<_> = keys().map(value).collect();
+    let values: Vec<_> = sampled_keys().map(value).collect();
     (values, any::<bool>()).prop_map(|(values, is_custom)| {
         let mut query = Query::default();
-        keys().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
+        sampled_keys().zip(values).for_each(|(key, value)| (key.set)(&mut query, value));
         let scenario = if is_custom { Scenario::Custom } else { query.params.scenario };
         *Params { scenario, ..query.params }.resolve().params()
     })
@@ -273,7 +296,7 @@ pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Pa
 /// Setups of all kinds but the long ones.
 pub fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![
-        setups(),
+        update_setups(),
         custom_setups(ServiceKind::ALL),
         small_setups(),
         workload_setups(),
@@ -285,12 +308,12 @@ prop_compose! {
     /// Every workload with every scenario and fault, and otherwise mostly usual values.
     pub fn workload_setups()(
         small in small_setups(),
-        options in proptest::collection::vec(0..4_u8, keys().count()),
+        options in proptest::collection::vec(0..4_u8, sampled_keys().count()),
     ) -> Params {
         let mut query = Query::from(small);
         let stays = ["service", "workload", "scenario", "faults", "storage"];
-        for (key, _) in keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
-            (key.set)(&mut query, key.default());
+        for (key, _) in sampled_keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
+            (key.set)(&mut query, key.default_value());
         }
         *query.params.resolve().params()
     }
@@ -300,10 +323,10 @@ prop_compose! {
     /// The same with lengths of up to 48 hours.
     pub fn long_setups()(
         params in workload_setups(),
-        lease in lengths(ranges::LEASE),
-        pause in lengths(ranges::PAUSE),
-        work in mostly(Params::default().work, ranges::WORK),
-        every in lengths(ranges::EVERY),
+        lease in durations(ranges::LEASE),
+        pause in durations(ranges::PAUSE),
+        work in mostly_default(Params::default().work, ranges::WORK),
+        every in durations(ranges::EVERY),
     ) -> Params {
         *Params { lease, pause, work, every, ..params }.resolve().params()
     }
@@ -320,17 +343,17 @@ pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> 
 prop_compose! {
     /// The clients of every library, with their own defaults but a short lease, in any trouble.
     fn library_setups()(
-        library in choice(LibraryId::ALL),
+        library in one_of(LibraryId::ALL),
         other in workload_setups(),
         [keeps_workload, renews] in any::<[bool; 2]>(),
     ) -> Params {
-        let Params { scenario, faults, pause, down, work, every, clients, seed, shutdown, .. } = other;
-        let own = library.params();
+        let Params { scenario, faults, pause, outage_mode, work, every, clients, seed, shutdown, .. } = other;
+        let own = library.default_params();
         *Params {
             workload: if keeps_workload { own.workload } else { other.workload },
-            renew: if renews { Renewal::On } else { own.renew },
+            renew: if renews { RenewalChoice::On } else { own.renew },
             lease: own.lease.min(Duration::from_secs(if own.deadline.is_some() { 30 } else { 6 })),
-            scenario, faults, pause, down, work, every, clients, seed, shutdown,
+            scenario, faults, pause, outage_mode, work, every, clients, seed, shutdown,
             ..own
         }.resolve().params()
     }
@@ -338,5 +361,5 @@ prop_compose! {
 
 /// Returns a strategy that draws equally from scenarios, custom faults and workloads.
 pub fn mixed_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL), workload_setups()]
+    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL), workload_setups()]
 }

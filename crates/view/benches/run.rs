@@ -6,7 +6,7 @@ use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_analysis::Run;
 use locksim_params::{Query, Resolved};
-use locksim_view::diagram::{Scene, Theme, file};
+use locksim_view::diagram::{Scene, Theme, svg_file};
 
 /// The width of the picture, in pixels.
 const WIDTH: f64 = 960.0;
@@ -18,7 +18,7 @@ fn main() {
 #[divan::bench]
 fn traced_and_told(bencher: Bencher) {
     let run = Resolved::default();
-    let narrate = || locksim_view::text::log(&Run::of(black_box(&run)));
+    let narrate = || locksim_view::text::step_log(&Run::of(black_box(&run)));
     bencher.counter(ItemsCount::new(1_u32)).bench(narrate);
 }
 
@@ -39,13 +39,13 @@ fn scene(link: &str) -> Scene {
 #[divan::bench(args = DRAWN)]
 fn laid_out(bencher: Bencher, link: &str) {
     let scene = scene(link);
-    bencher.bench(|| black_box(&scene).still(WIDTH));
+    bencher.bench(|| black_box(&scene).static_diagram(WIDTH));
 }
 
 #[divan::bench(args = DRAWN)]
 fn painted_as_svg(bencher: Bencher, link: &str) {
-    let picture = scene(link).still(WIDTH);
-    bencher.bench(|| file(black_box(&picture), Theme::Light));
+    let picture = scene(link).static_diagram(WIDTH);
+    bencher.bench(|| svg_file(black_box(&picture), Theme::Light));
 }
 
 /// Cases from public reports, with runs of up to a day.
@@ -63,5 +63,5 @@ const REPORTED: [&str; 8] = [
 /// All that the page does for a link: the run, its diagnosis, a remedy, the story and the picture.
 #[divan::bench(args = REPORTED, sample_count = 20)]
 fn simulated_and_drawn(link: &str) -> String {
-    file(&scene(link).still(WIDTH), Theme::Light)
+    svg_file(&scene(link).static_diagram(WIDTH), Theme::Light)
 }

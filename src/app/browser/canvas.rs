@@ -5,7 +5,7 @@ use locksim_view::diagram::{self, Shape, Theme};
 use plotters_canvas::CanvasBackend;
 use wasm_bindgen::JsCast as _;
 
-use super::{dark_scheme, is_dark, listen};
+use super::{dark_scheme_query, is_dark, listen};
 
 /// Returns a signal of the page's effective theme.
 pub fn use_theme() -> Signal<Theme> {
@@ -20,7 +20,7 @@ pub fn use_theme() -> Signal<Theme> {
         // The query or the host page of an embedded figure can change the theme.
         let listener = window_event_listener_untyped("lock-simulator:theme", move |_| update());
         on_cleanup(move || listener.remove());
-        if let Some(media) = dark_scheme() {
+        if let Some(media) = dark_scheme_query() {
             listen(&media, "change", move |_| update());
         }
     });
@@ -46,11 +46,11 @@ pub fn paint(
     else {
         return;
     };
-    // Shape coordinates are scaled up by `UNIT`.
-    let scale = ratio / diagram::UNIT;
+    // Shape coordinates are scaled up by `SUBPIXEL_SCALE`.
+    let scale = ratio / diagram::SUBPIXEL_SCALE;
     let _ = context.scale(scale, scale);
     if let Some(mut backend) = CanvasBackend::with_canvas_object(canvas.clone()) {
         // If painting fails, the canvas stays empty, and the caption still describes the run.
-        let _ = diagram::paint(shapes, &|ink| ink.colour(theme), &mut backend);
+        let _ = diagram::paint(shapes, &|ink| ink.color(theme), &mut backend);
     }
 }

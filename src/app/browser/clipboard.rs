@@ -6,7 +6,8 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::Reflect;
 
 /// The status message if the clipboard is unavailable.
-const DENIED: &str = "The browser does not let the page copy. Select the text, and copy it.";
+const COPY_DENIED_TEXT: &str =
+    "The browser does not let the page copy. Select the text, and copy it.";
 
 /// Copies `text` to the clipboard, and reports the outcome in `status`.
 pub fn copy(text: String, status: RwSignal<String>) {
@@ -14,13 +15,13 @@ pub fn copy(text: String, status: RwSignal<String>) {
     // The clipboard API is missing on pages served over plain HTTP.
     let has_clipboard = Reflect::get(&navigator, &"clipboard".into());
     if !has_clipboard.is_ok_and(|clipboard| clipboard.is_truthy()) {
-        return status.set(DENIED.into());
+        return status.set(COPY_DENIED_TEXT.into());
     }
     let copied = JsFuture::from(navigator.clipboard().write_text(&text));
     spawn_local(async move {
         status.set(match copied.await {
             Ok(_) => "Copied.".into(),
-            Err(_) => DENIED.into(),
+            Err(_) => COPY_DENIED_TEXT.into(),
         });
     });
 }

@@ -1,7 +1,7 @@
 //! Creates files in the browser and downloads them.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{Picture, Theme};
+use locksim_view::diagram::{Diagram, Theme};
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::{Array, Promise, Uint8Array};
@@ -12,7 +12,7 @@ use web_sys::{
 use super::canvas;
 
 /// The fallback error message.
-pub const FAILED: &str = "The browser could not make this file.";
+pub const EXPORT_FAILED_TEXT: &str = "The browser could not make this file.";
 
 /// How long an object URL stays valid, so that its download can start.
 const URL_LIFETIME: std::time::Duration = std::time::Duration::from_secs(60);
@@ -37,21 +37,21 @@ pub fn blob(bytes: &[u8], media_type: &str) -> Result<Blob, &'static str> {
     let options = BlobPropertyBag::new();
     options.set_type(media_type);
     let parts = Array::of1(&Uint8Array::from(bytes));
-    Blob::new_with_u8_array_sequence_and_options(&parts, &options).map_err(|_| FAILED)
+    Blob::new_with_u8_array_sequence_and_options(&parts, &options).map_err(|_| EXPORT_FAILED_TEXT)
 }
 
 /// Paints a diagram on a new canvas at the given scale. Returns the canvas and its RGBA pixels.
 pub fn rasterize(
-    diagram: &Picture,
+    diagram: &Diagram,
     scale: f64,
 ) -> Result<(HtmlCanvasElement, Vec<u8>), &'static str> {
     let canvas: HtmlCanvasElement =
-        document().create_element("canvas").map_err(|_| FAILED)?.unchecked_into();
+        document().create_element("canvas").map_err(|_| EXPORT_FAILED_TEXT)?.unchecked_into();
     canvas::paint(&canvas, (diagram.width, diagram.height), &diagram.shapes, Theme::Light, scale);
     let context: CanvasRenderingContext2d =
-        canvas.get_context("2d").ok().flatten().ok_or(FAILED)?.unchecked_into();
+        canvas.get_context("2d").ok().flatten().ok_or(EXPORT_FAILED_TEXT)?.unchecked_into();
     let image = context.get_image_data(0.0, 0.0, canvas.width().into(), canvas.height().into());
-    let rgba = image.map_err(|_| FAILED)?.data().0;
+    let rgba = image.map_err(|_| EXPORT_FAILED_TEXT)?.data().0;
     // The corner is always white, unless the browser returns noise to prevent fingerprinting.
     match rgba.starts_with(&[255; 16]) {
         true => Ok((canvas, rgba)),
@@ -62,12 +62,16 @@ pub fn rasterize(
 }
 
 /// Encodes a diagram as a PNG, at twice the size for high-density screens.
-pub async fn png(diagram: &Picture) -> Result<Blob, &'static str> {
+pub async fn encode_png(diagram: &Diagram) -> Result<Blob, &'static str> {
     let (canvas, _) = rasterize(diagram, 2.0)?;
     let created = Promise::new(&mut |resolve, reject| {
         if canvas.to_blob(&resolve).is_err() {
             let _ = reject.call0(&JsValue::NULL);
         }
     });
-    JsFuture::from(created).await.ok().and_then(|blob| blob.dyn_into().ok()).ok_or(FAILED)
+    JsFuture::from(created)
+        .await
+        .ok()
+        .and_then(|blob| blob.dyn_into().ok())
+        .ok_or(EXPORT_FAILED_TEXT)
 }

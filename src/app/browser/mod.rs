@@ -77,7 +77,7 @@ pub fn capture_pointer(event: &web_sys::PointerEvent) {
 }
 
 /// Selects the content of a clicked input, so that typing replaces it.
-pub fn select_number(input: &web_sys::HtmlInputElement) {
+pub fn select_input_text(input: &web_sys::HtmlInputElement) {
     if input.selection_start() == input.selection_end() {
         input.select();
     }
@@ -95,12 +95,12 @@ pub fn find(selector: &str) -> Option<Element> {
 }
 
 /// Returns the container of the timeline.
-pub fn stage() -> Option<Element> {
+pub fn timeline_container() -> Option<Element> {
     find(".stage")
 }
 
 /// Scrolls an element into view, if it is not visible.
-pub fn reveal(selector: &str) {
+pub fn scroll_into_view(selector: &str) {
     if let Some(element) = find(selector) {
         let options = web_sys::ScrollIntoViewOptions::new();
         options.set_block(web_sys::ScrollLogicalPosition::Nearest);
@@ -119,8 +119,8 @@ pub fn focus(selector: &str) {
 pub fn scroll_to_run() {
     focus("#simulator .play");
     // The timeline is sticky, so scrolling to it would not reveal the start of the simulator.
-    reveal("#simulator .strip");
-    reveal(".chapter");
+    scroll_into_view("#simulator .strip");
+    scroll_into_view(".chapter");
 }
 
 /// Scrolls the timeline to the top of the viewport if the panel below it would be mostly hidden.
@@ -130,7 +130,7 @@ pub fn reveal_panel() {
     let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
     if let Some(toolbar) = find(".quiet")
         && toolbar.get_bounding_client_rect().bottom() + MIN_VISIBLE > height
-        && let Some(stage) = stage()
+        && let Some(stage) = timeline_container()
     {
         stage.scroll_into_view();
     }
@@ -198,20 +198,20 @@ pub fn mark_current(within: Option<&Element>, link: &Element) {
 }
 
 /// Returns the `data-id` of the focused control, if it is inside `container`.
-pub fn focused_in(container: &Element) -> Option<String> {
+pub fn focused_control_id(container: &Element) -> Option<String> {
     document().active_element().filter(|it| container.contains(Some(it)))?.get_attribute("data-id")
 }
 
 /// Focuses the control with this `data-id`, unless another element has the focus.
-pub fn focus_in(container: &Element, id: &str) {
+pub fn restore_focus(container: &Element, id: &str) {
     let has_no_focus = document().active_element().is_none_or(|it| it.tag_name() == "BODY");
-    if let Some(control) = control(container, id).filter(|_| has_no_focus) {
+    if let Some(control) = find_control(container, id).filter(|_| has_no_focus) {
         let _ = control.focus();
     }
 }
 
 /// Finds a control by its `data-id`.
-pub fn control(container: &Element, id: &str) -> Option<web_sys::HtmlElement> {
+pub fn find_control(container: &Element, id: &str) -> Option<web_sys::HtmlElement> {
     container.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
 }
 
@@ -227,7 +227,7 @@ pub fn set_theme(theme: ThemeChoice) {
     };
     let _ = match theme {
         ThemeChoice::Auto => root.remove_attribute("data-theme"),
-        ThemeChoice::Light | ThemeChoice::Dark => root.set_attribute("data-theme", theme.word()),
+        ThemeChoice::Light | ThemeChoice::Dark => root.set_attribute("data-theme", theme.keyword()),
     };
     // Canvases have to repaint.
     if let Ok(event) = web_sys::Event::new("lock-simulator:theme") {
@@ -236,7 +236,7 @@ pub fn set_theme(theme: ThemeChoice) {
 }
 
 /// Returns the media query for a dark system theme.
-pub fn dark_scheme() -> Option<web_sys::MediaQueryList> {
+pub fn dark_scheme_query() -> Option<web_sys::MediaQueryList> {
     window().match_media("(prefers-color-scheme: dark)").ok().flatten()
 }
 
@@ -244,8 +244,8 @@ pub fn dark_scheme() -> Option<web_sys::MediaQueryList> {
 pub fn is_dark() -> bool {
     let root = document().document_element();
     match root.and_then(|root| root.get_attribute("data-theme")).as_deref() {
-        Some(theme) => theme == ThemeChoice::Dark.word(),
-        None => dark_scheme().is_some_and(|media| media.matches()),
+        Some(theme) => theme == ThemeChoice::Dark.keyword(),
+        None => dark_scheme_query().is_some_and(|media| media.matches()),
     }
 }
 

@@ -3,30 +3,30 @@
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::text::form::{Choice, Form, Input, Missing};
+use locksim_check::text::form::{CheckForm, FormField, MissingInput, SelectOption};
 
-use super::Check;
+use super::CheckState;
 use crate::app::browser;
 
 /// For how long a text that is not possible may be only half typed, in milliseconds.
-const PATIENCE: u32 = 900;
+const ERROR_DELAY_MS: u32 = 900;
 
 /// All fields, in their groups.
 #[component]
-pub fn Fields(check: Check) -> impl IntoView {
-    let form = Memo::new(move |_| Form::of(&check.query.read()));
-    let group = move |inputs: fn(Form) -> Vec<Input>| {
-        let key = |input: &Input| {
-            (input.key(), if let Input::Setting(it) = input { it.name() } else { "" })
+pub fn Fields(check: CheckState) -> impl IntoView {
+    let form = Memo::new(move |_| CheckForm::of(&check.query.read()));
+    let group = move |inputs: fn(CheckForm) -> Vec<FormField>| {
+        let key = |input: &FormField| {
+            (input.key(), if let FormField::Setting(it) = input { it.name() } else { "" })
         };
         view! { <For each=move || inputs(form.get()) key let:input><Field check input /></For> }
     };
     // A setting that makes a difference must not be out of sight.
     let has_more = move || {
-        check.loads.track();
-        let (query, problems) = (check.query.get_untracked(), check.problems.get_untracked());
-        Form::of(&query)
-            .more
+        check.load_count.track();
+        let (query, problems) = (check.query.get_untracked(), check.field_errors.get_untracked());
+        CheckForm::of(&query)
+            .advanced
             .iter()
             .any(|it| it.is_changed(&query) || problems.contains_key(it.key()))
     };
@@ -34,30 +34,31 @@ pub fn Fields(check: Check) -> impl IntoView {
         <fieldset>
             <legend>"My lock"</legend>
             {group(|it| it.lock)}
-            <details open=has_more><summary>"More settings"</summary>{group(|it| it.more)}</details>
+            <details open=has_more><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
         </fieldset>
-        <fieldset><legend>"What it guards"</legend>{group(|it| it.purpose)}</fieldset>
-        <fieldset><legend>"What it has to survive"</legend>{group(|it| it.needs)}</fieldset>
+        <fieldset><legend>"What it guards"</legend>{group(|it| it.protection)}</fieldset>
+        <fieldset><legend>"What it has to survive"</legend>{group(|it| it.requirements)}</fieldset>
     }
 }
 
 /// One field, with its label and with what is wrong with it.
 #[component]
-fn Field(check: Check, input: Input) -> impl IntoView {
+fn Field(check: CheckState, input: FormField) -> impl IntoView {
     let (id, is_typing) = (["field-", input.key()].concat(), RwSignal::new(false));
     let label = move || input.label(&check.query.read());
-    let missing =
-        move || Missing::of(&check.query.read()).filter(|it| input == Input::Length(it.length));
-    let problem = move || check.problems.read().get(input.key()).cloned();
+    let missing = move || {
+        MissingInput::of(&check.query.read()).filter(|it| input == FormField::Requirement(it.key))
+    };
+    let problem = move || check.field_errors.read().get(input.key()).cloned();
     let message = move || match problem() {
         Some(problem) => (!is_typing.get()).then_some(problem),
-        None => missing().map(|it| it.request.into()),
+        None => missing().map(|it| it.prompt.into()),
     };
     // A field that is gone cannot be corrected.
-    on_cleanup(move || drop(check.problems.try_update(|it| it.remove(input.key()))));
+    on_cleanup(move || drop(check.field_errors.try_update(|it| it.remove(input.key()))));
     let control = match input.choices(&check.query.get_untracked()).is_empty() {
-        true => Either::Left(view! { <Text check input id=id.clone() is_typing /> }),
-        false => Either::Right(view! { <List check input id=id.clone() /> }),
+        true => Either::Left(view! { <TextInput check input id=id.clone() is_typing /> }),
+        false => Either::Right(view! { <SelectInput check input id=id.clone() /> }),
     };
     view! {
         <div class="field">
@@ -72,52 +73,57 @@ fn Field(check: Check, input: Input) -> impl IntoView {
 }
 
 /// Takes what was entered in a field, or says what is wrong with it.
-fn enter(check: Check, input: Input, text: &str, is_typed: bool) {
-    match input.enter(text, &check.query.get_untracked()) {
-        Ok(query) if input == Input::Lock => check.open(&query.print()),
+fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) {
+    match input.apply_input(text, &check.query.get_untracked()) {
+        Ok(query) if input == FormField::Lock => check.open(&query.print()),
         Ok(query) => {
-            check.problems.write().remove(input.key());
-            check.change(query, is_typed.then_some(input.key()));
+            check.field_errors.write().remove(input.key());
+            check.update_query(query, is_typed.then_some(input.key()));
         }
-        Err(problem) => drop(check.problems.write().insert(input.key(), problem)),
+        Err(problem) => drop(check.field_errors.write().insert(input.key(), problem)),
     }
 }
 
 #[component]
-fn List(check: Check, input: Input, id: String) -> impl IntoView {
+fn SelectInput(check: CheckState, input: FormField, id: String) -> impl IntoView {
     let value = move || input.value(&check.query.read());
     // After a wrong value in the address nothing is chosen, so that every choice is a change.
-    let is_wrong = move || check.problems.read().contains_key(input.key());
+    let is_wrong = move || check.field_errors.read().contains_key(input.key());
     let choices = Memo::new(move |_| input.choices(&check.query.read()));
-    let option = move |Choice { word, name }| {
-        view! { <option value=word.clone() prop:selected=move || !is_wrong() && value() == word>{name}</option> }
+    let option = move |SelectOption { value: word, label }| {
+        view! { <option value=word.clone() prop:selected=move || !is_wrong() && value() == word>{label}</option> }
     };
     view! {
-        <select aria-describedby=id.clone() + "-problem" id=id on:change:target=move |event| enter(check, input, &event.target().value(), false)>
+        <select aria-describedby=id.clone() + "-problem" id=id on:change:target=move |event| apply_input(check, input, &event.target().value(), false)>
             <Show when=is_wrong><option disabled selected>"Choose …"</option></Show>
-            <For each=move || choices.get() key=|it| it.word.clone() children=option />
+            <For each=move || choices.get() key=|it| it.value.clone() children=option />
         </select>
     }
 }
 
 #[component]
-fn Text(check: Check, input: Input, id: String, is_typing: RwSignal<bool>) -> impl IntoView {
+fn TextInput(
+    check: CheckState,
+    input: FormField,
+    id: String,
+    is_typing: RwSignal<bool>,
+) -> impl IntoView {
     // What the reader has typed stays as it is, until it is valid and complete.
     let draft = RwSignal::new(None::<String>);
-    Effect::watch(move || check.loads.track(), move |(), _, _| draft.set(None), false);
-    let is_invalid = move || check.problems.read().contains_key(input.key());
+    Effect::watch(move || check.load_count.track(), move |(), _, _| draft.set(None), false);
+    let is_invalid = move || check.field_errors.read().contains_key(input.key());
     let timer = StoredValue::new_local(None);
     let typed = move |text: String| {
-        enter(check, input, &text, true);
+        apply_input(check, input, &text, true);
         draft.set(Some(text));
         is_typing.set(true);
-        timer.set_value(Some(Timeout::new(PATIENCE, move || is_typing.set(false))));
+        timer.set_value(Some(Timeout::new(ERROR_DELAY_MS, move || is_typing.set(false))));
     };
     let finish = move || {
         is_typing.set(false);
         // After a wrong value in the address, the field has the default. Enter accepts that.
         if draft.read_untracked().is_none() {
-            check.problems.write().remove(input.key());
+            check.field_errors.write().remove(input.key());
         } else if !untrack(is_invalid) {
             draft.set(None);
         }
@@ -136,7 +142,7 @@ fn Text(check: Check, input: Input, id: String, is_typing: RwSignal<bool>) -> im
                 placeholder=move || input.placeholder(&check.query.read())
                 prop:value=move || draft.get().unwrap_or_else(|| input.value(&check.query.read()))
                 on:input:target=move |event| typed(event.target().value())
-                on:click:target=move |event| if draft.read_untracked().is_none() { browser::select_number(&event.target()) }
+                on:click:target=move |event| if draft.read_untracked().is_none() { browser::select_input_text(&event.target()) }
                 on:change=move |_| finish()
                 on:keydown=move |event| if event.key() == "Enter" { finish() }
             />

@@ -3,22 +3,22 @@
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
 use locksim_analysis::Run;
-use locksim_check::diagram::{PLOT_HEIGHT, figures, plot};
-use locksim_check::query::{CheckQuery, Length};
-use locksim_check::text::Remark;
-use locksim_check::text::form::plot_words;
+use locksim_check::diagram::{PLOT_HEIGHT, draw_plot, draw_timelines};
+use locksim_check::query::{CheckQuery, RequirementKey};
+use locksim_check::text::LinkedText;
+use locksim_check::text::form::plot_labels;
 use locksim_params::Query;
 use locksim_view::Resource;
 use locksim_view::diagram::Shape;
 
-use super::AT_WORK;
-use super::requests::PlotOf;
+use super::PENDING_TEXT;
+use super::requests::PlotRequest;
 use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::tasks::worker::WorkerResource;
 
 /// What a canvas shows.
-struct Drawn {
+struct CanvasContent {
     /// In pixels.
     height: f64,
     shapes: Vec<Shape>,
@@ -26,9 +26,9 @@ struct Drawn {
 
 /// A canvas that is drawn for the width that it has.
 #[component]
-fn Drawing(
+fn ResponsiveCanvas(
     label: String,
-    draw: impl Fn(f64) -> Option<Drawn> + 'static,
+    draw: impl Fn(f64) -> Option<CanvasContent> + 'static,
     #[prop(optional)] children: Option<Children>,
 ) -> impl IntoView {
     let (figure, canvas) = (NodeRef::<Figure>::new(), NodeRef::<Canvas>::new());
@@ -60,18 +60,20 @@ fn Drawing(
 
 /// The same events with the present and the proposed settings, on one time scale.
 #[component]
-pub fn Figures(shown: Vec<Remark>, caption: String, guards: Resource) -> impl IntoView {
-    let run = |it: &Remark| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.run());
+pub fn Figures(shown: Vec<LinkedText>, caption: String, guards: Resource) -> impl IntoView {
+    let run =
+        |it: &LinkedText| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.run());
     let runs = StoredValue::new(shown.iter().map(run).collect::<Vec<Run>>());
-    let figure = |(place, Remark { text, query }): (usize, Remark)| {
+    let figure = |(place, LinkedText { text, query }): (usize, LinkedText)| {
         let draw = move |width| {
-            let picture = figures(&runs.read_value(), guards, width).into_iter().nth(place)?;
-            Some(Drawn { height: picture.height, shapes: picture.shapes })
+            let picture =
+                draw_timelines(&runs.read_value(), guards, width).into_iter().nth(place)?;
+            Some(CanvasContent { height: picture.height, shapes: picture.shapes })
         };
         view! {
-            <Drawing label=format!("Timeline: {text}. {caption}") draw>
+            <ResponsiveCanvas label=format!("Timeline: {text}. {caption}") draw>
                 <figcaption><a href=query.map(|it| format!("./?{it}"))>{text}</a></figcaption>
-            </Drawing>
+            </ResponsiveCanvas>
         }
     };
     view! {
@@ -84,21 +86,22 @@ pub fn Figures(shown: Vec<Remark>, caption: String, guards: Resource) -> impl In
 #[component]
 pub fn Plots(query: CheckQuery) -> impl IntoView {
     let is_open = RwSignal::new(false);
-    let replies = WorkerResource::new(Memo::new(move |_| is_open.get().then_some(PlotOf(query))));
-    let figure = move |of: Length| {
+    let replies =
+        WorkerResource::new(Memo::new(move |_| is_open.get().then_some(PlotRequest(query))));
+    let figure = move |of: RequirementKey| {
         let draw = move |width| {
-            Some(Drawn {
+            Some(CanvasContent {
                 height: PLOT_HEIGHT,
-                shapes: plot(&replies.latest()?.reply, of, &query, width),
+                shapes: draw_plot(&replies.latest()?.reply, of, &query, width),
             })
         };
-        view! { <Drawing label=format!("{}: it grows with the lease.", plot_words(of).title) draw /> }
+        view! { <ResponsiveCanvas label=format!("{}: it grows with the lease.", plot_labels(of).title) draw /> }
     };
     view! {
         <details on:toggle:target=move |event| is_open.set(event.target().open())>
             <summary>"Other leases, as a plot"</summary>
-            <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(AT_WORK)}</p> }>
-                <div class="figures">{[Length::Freeze, Length::Wait].map(figure)}</div>
+            <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(PENDING_TEXT)}</p> }>
+                <div class="figures">{[RequirementKey::Pause, RequirementKey::FailoverTime].map(figure)}</div>
                 <p class="small">"The dot is the lease that we propose or keep. A deadline grows with the lease."</p>
             </Show>
         </details>

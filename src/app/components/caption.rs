@@ -5,10 +5,10 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use locksim_analysis::quiz::Answer;
 use locksim_model::Time;
-use locksim_params::View;
-use locksim_view::diagram::{Place, Question};
-use locksim_view::text::quiz::{answer_name, feedback};
-use locksim_view::text::{Verdict, intro};
+use locksim_params::ViewOptions;
+use locksim_view::diagram::{Placement, Question};
+use locksim_view::text::quiz::{answer_label, feedback};
+use locksim_view::text::{Verdict, intro_caption};
 
 use super::next_button::NextButton;
 use crate::app::browser;
@@ -22,9 +22,9 @@ use crate::app::state::timeline::TimelineState;
 /// The URL of the main page, relative to an embedded figure.
 const SIMULATOR_URL: &str = "../?";
 
-const PLAY: &str = "M4 2l14 8-14 8z";
-const PAUSE: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
-const REPLAY: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
+const PLAY_ICON: &str = "M4 2l14 8-14 8z";
+const PAUSE_ICON: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
+const REPLAY_ICON: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
 
 /// The caption or verdict, with the play button, the next button and any quiz answers.
 #[component]
@@ -41,10 +41,10 @@ pub fn Caption() -> impl IntoView {
         Some(feedback) => feedback,
         None if shows_whole_run() && question().is_none() => verdict(run, player).reason,
         // The main page already displays the premise above the timeline.
-        None if shows_whole_run() && url.place() == Place::Embedded => {
-            intro(url.run().setup().workload.kind()).into()
+        None if shows_whole_run() && url.place() == Placement::Embedded => {
+            intro_caption(url.run().setup().workload.kind()).into()
         }
-        None if shows_whole_run() && url.place() == Place::Page && !lesson.is_presenting() => {
+        None if shows_whole_run() && url.place() == Placement::Page && !lesson.is_presenting() => {
             "To ask somebody else, send them the address of this page.".into()
         }
         None => String::new(),
@@ -58,7 +58,7 @@ pub fn Caption() -> impl IntoView {
             </div>
             <NextButton />
             {move || question().map(|question| view! { <Answers question /> })}
-            {(url.place() == Place::Embedded).then(|| view! { <SimulatorLink /> })}
+            {(url.place() == Placement::Embedded).then(|| view! { <SimulatorLink /> })}
         </div>
     }
 }
@@ -76,8 +76,8 @@ pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState)
 pub fn shows_violation(run: RunState, player: PlayerState, timeline: TimelineState) -> bool {
     !run.is_pending()
         && match &timeline.frame().playhead {
-            Some(playhead) => playhead.tells_loss,
-            None => verdict(run, player).is_bad,
+            Some(playhead) => playhead.describes_loss,
+            None => verdict(run, player).is_failure,
         }
 }
 
@@ -95,9 +95,9 @@ fn Answers(question: Arc<Question>) -> impl IntoView {
             navigator.answer_quiz(answer);
             browser::focus("#simulator .play");
         };
-        view! { <button data-id=answer.word(subject) on:click=on_click>{answer_name(answer, subject)}</button> }
+        view! { <button data-id=answer.keyword(subject) on:click=on_click>{answer_label(answer, subject)}</button> }
     };
-    view! { <div class="answers">{question.puzzle.answers.iter().map(answer).collect_view()}</div> }
+    view! { <div class="answers">{question.puzzle.choices.iter().map(answer).collect_view()}</div> }
 }
 
 /// A link from an embedded figure to the same run on the main page.
@@ -106,9 +106,9 @@ fn SimulatorLink() -> impl IntoView {
     let (url, player, timeline) = (use_url(), use_player(), use_timeline());
     let href = move || {
         let mut query = *url.query();
-        query.view = View { quiz: query.view.quiz, ..query.view.whole() };
+        query.view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
         if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead) {
-            query.view.t = playhead.now.since(Time::ZERO);
+            query.view.time = playhead.now.since(Time::ZERO);
         }
         [SIMULATOR_URL, &query.print()].concat()
     };
@@ -140,19 +140,19 @@ pub fn PlayButton() -> impl IntoView {
     let state = move || {
         let progress = player.progress();
         if progress.is_playing {
-            ("Pause", PAUSE)
+            ("Pause", PAUSE_ICON)
         } else if progress.elapsed.is_none() && progress.has_played {
-            ("Play again", REPLAY)
+            ("Play again", REPLAY_ICON)
         } else {
-            ("Play the story", PLAY)
+            ("Play the story", PLAY_ICON)
         }
     };
     let on_click = move |_| {
         playback.toggle();
         // A short viewport cannot fit both the timeline and this button. An embedded figure must
         // not scroll its host page.
-        if url.place() == Place::Page && player.progress_untracked().is_playing {
-            browser::reveal(".stage");
+        if url.place() == Placement::Page && player.progress_untracked().is_playing {
+            browser::scroll_into_view(".stage");
         }
     };
     view! {

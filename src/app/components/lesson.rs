@@ -1,12 +1,12 @@
 //! The lesson's chapter heading, takeaway and summary.
 
 use leptos::prelude::*;
-use locksim_view::course::{NUMBERED, Position, TAKEAWAYS};
+use locksim_view::course::{LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS};
 
 use crate::app::context::{use_lesson, use_player};
 
-fn step_url(step: Position) -> String {
-    ["?", step.stop().link].concat()
+fn step_url(step: LessonPosition) -> String {
+    ["?", step.step().query_string].concat()
 }
 
 /// The chapter title, with a back link and the list of chapters.
@@ -15,9 +15,9 @@ pub fn ChapterHeading() -> impl IntoView {
     let lesson = use_lesson();
     let last = Memo::new(move |last| lesson.step().or(last.copied()).unwrap_or_default());
     // From a custom run, the back link returns to the last lesson step.
-    let back = move || lesson.step().map_or(Some(last.get()), Position::previous);
-    let number_label = move || match lesson.step().and_then(Position::number) {
-        Some(number) => format!("{number} of {NUMBERED}"),
+    let back = move || lesson.step().map_or(Some(last.get()), LessonPosition::previous);
+    let number_label = move || match lesson.step().and_then(LessonPosition::chapter_number) {
+        Some(number) => format!("{number} of {NUMBERED_CHAPTERS}"),
         None => "Lesson".into(),
     };
     view! {
@@ -35,11 +35,11 @@ pub fn ChapterHeading() -> impl IntoView {
 #[component]
 fn ChapterList() -> impl IntoView {
     let (player, lesson) = (use_player(), use_lesson());
-    let chapter = move |first: Position| {
+    let chapter = move |first: LessonPosition| {
         let is_current =
             move || lesson.step().is_some_and(|it| it.chapter().id == first.chapter().id);
         view! {
-            <li class:further=first.number().is_none()>
+            <li class:further=first.chapter_number().is_none()>
                 <a href=step_url(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
             </li>
         }
@@ -48,7 +48,7 @@ fn ChapterList() -> impl IntoView {
     let close = move |_| drop(overview.get_untracked().map(|it| it.hide_popover()));
     view! {
         <nav id="chapters" popover aria-label="Chapters" node_ref=overview on:click=close>
-            <ol class="contents">{Position::beginnings().map(chapter).collect_view()}</ol>
+            <ol class="contents">{LessonPosition::chapter_starts().map(chapter).collect_view()}</ol>
             <button class="txt line" data-id="summary" on:click=move |_| player.show_summary()>"Three things to remember"</button>
         </nav>
     }
@@ -58,7 +58,7 @@ fn ChapterList() -> impl IntoView {
 #[component]
 pub fn Takeaway() -> impl IntoView {
     let lesson = use_lesson();
-    view! { <p class="lesson">{move || lesson.step().map(|it| it.stop().point)}</p> }
+    view! { <p class="lesson">{move || lesson.step().map(|it| it.step().takeaway)}</p> }
 }
 
 /// The lesson summary, with links to further material.
@@ -66,15 +66,15 @@ pub fn Takeaway() -> impl IntoView {
 pub fn Summary() -> impl IntoView {
     let player = use_player();
     let takeaways = TAKEAWAYS.map(|(claim, why)| view! { <li><b>{claim}</b> " " {why}</li> });
-    let chapter_link = |first: Position| {
-        let [title, hint] = first.stop().button;
+    let chapter_link = |first: LessonPosition| {
+        let [title, hint] = first.step().button_label;
         view! { <a class="act" href=step_url(first)>{title} " " <small>{hint}</small></a> }
     };
     view! {
         <section class="summary">
             <h2 tabindex="-1">"Three things to remember"</h2>
             <ol>{takeaways}</ol>
-            <p class="row">{Position::beginnings().skip(NUMBERED).map(chapter_link).collect_view()}</p>
+            <p class="row">{LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS).map(chapter_link).collect_view()}</p>
             <p class="row">
                 <button class="txt line" on:click=move |_| player.show_whole_run()>"Back to the run"</button>
                 <a href="exercises.html">"Try the exercises"</a>

@@ -1,7 +1,7 @@
 //! The button that skips to the end of playback, or takes the next step afterward.
 
 use leptos::prelude::*;
-use locksim_check::next_step::Button;
+use locksim_check::next_step::ButtonLabel;
 
 use crate::app::context::{use_lesson, use_next_step, use_player, use_quiz, use_run, use_url};
 
@@ -12,18 +12,21 @@ pub fn NextButton() -> impl IntoView {
     let (quiz, lesson, next_step) = (use_quiz(), use_lesson(), use_next_step());
     let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
     let label = Memo::new(move |_| match lesson.step() {
-        _ if !shows_whole_run.get() => Button::new("Skip to the end", ""),
+        _ if !shows_whole_run.get() => ButtonLabel::new("Skip to the end", ""),
         Some(step) => {
-            let [title, hint] = step.next().map_or(["What to remember", ""], |it| it.stop().button);
-            Button::new(title, hint)
+            let [title, hint] =
+                step.next().map_or(["What to remember", ""], |it| it.step().button_label);
+            ButtonLabel::new(title, hint)
         }
-        None if url.is_client_view() => Button::new("Lift the veil", "see what really happened"),
+        None if url.is_client_view() => {
+            ButtonLabel::new("Lift the veil", "see what really happened")
+        }
         None => match run.follow_ups().recent() {
             Some(follow_up) => follow_up.reply.button.clone(),
             None if run.follow_ups().has_failed() => {
-                Button::new("What next?", "press to try again")
+                ButtonLabel::new("What next?", "press to try again")
             }
-            None => Button::new("What next?", "working it out …"),
+            None => ButtonLabel::new("What next?", "working it out …"),
         },
     });
     Effect::new(move || next_step.replay_deferred());
@@ -34,8 +37,8 @@ pub fn NextButton() -> impl IntoView {
             hidden=move || shows_whole_run.get() && (quiz.open_question().is_some() || url.is_read_only())
             on:click=move |_| next_step.advance()
         >
-            <span>{move || label.get().says}</span>
-            <small>{move || label.get().how}</small>
+            <span>{move || label.get().title}</span>
+            <small>{move || label.get().subtitle}</small>
         </button>
     }
 }

@@ -1,20 +1,20 @@
 //! The main view of a run, which the simulator and embedded figures share.
 
 use leptos::prelude::*;
-use locksim_view::diagram::Place;
-use locksim_view::text::library::why_refused;
+use locksim_view::diagram::Placement;
+use locksim_view::text::library::validation_error;
 
 use super::caption::Caption;
 use super::lesson::{ChapterHeading, Takeaway};
 use super::sentence::{Premise, Sentence};
 use super::shortcuts;
-use super::timeline::Stage;
+use super::timeline::Timeline;
 use super::timeline::keyframes::Keyframes;
 use crate::app::context;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
 
 /// Provides the state for a query string, and connects it to the browser history and the keyboard.
-pub fn init_page(query_string: &str, place: Place) {
+pub fn init_page(query_string: &str, place: Placement) {
     context::provide(query_string, place);
     use_navigator().start();
     shortcuts::listen();
@@ -36,12 +36,12 @@ pub fn RunView() -> impl IntoView {
     view! {
         <Notices />
         <div class=class data-asking=is_asking data-veiled=move || url.is_client_view() hidden=move || player.progress().shows_summary>
-            {(url.place() == Place::Page).then(|| view! { <ChapterHeading /> <Premise /> })}
+            {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Premise /> })}
             <Sentence />
-            <Stage />
+            <Timeline />
             <div class="along">
                 <Keyframes />
-                {(url.place() == Place::Page).then(|| view! { <Takeaway /> })}
+                {(url.place() == Placement::Page).then(|| view! { <Takeaway /> })}
             </div>
             <Caption />
         </div>
@@ -69,7 +69,7 @@ pub fn Notices() -> impl IntoView {
 #[component]
 fn LibraryRejection() -> impl IntoView {
     let url = use_url();
-    let rule = Memo::new(move |_| why_refused(&url.run()).filter(|_| !url.is_client_view()));
+    let rule = Memo::new(move |_| validation_error(&url.run()).filter(|_| !url.is_client_view()));
     move || {
         rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
     }

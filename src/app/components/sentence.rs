@@ -2,14 +2,15 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use locksim_model::{Policy, ServiceKind, WorkloadKind};
-use locksim_params::presets::Pick;
+use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
+use locksim_params::presets::UserChoice;
 use locksim_params::{
-    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, policies, schema,
+    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, schema, storage_policies,
 };
 use locksim_view::text::{
-    after_scenario, before_length, besides_work, circumstances, granted, is_on_lease, policy_name,
-    premise, receiver_name, scenario_choice, service_name, then, why_unavailable, workload_clause,
+    compares_with_lease, describe_non_defaults, duration_preposition, extra_faults_suffix,
+    granted_lease_suffix, policy_name, premise, receiver_name, scenario_option_label,
+    scenario_suffix, service_name, short_scenario_suffix, unsupported_reason, workload_clause,
     workload_name,
 };
 
@@ -38,7 +39,7 @@ pub fn Premise() -> impl IntoView {
     let url = use_url();
     view! {
         <p class="intro">
-            <Choice key=&schema::WORKLOAD label="What the lock is for" words=workloads />
+            <InlineSelect key=&schema::WORKLOAD label="What the lock is for" words=workload_options />
             " "
             {move || premise(url.run().setup())}
         </p>
@@ -47,19 +48,19 @@ pub fn Premise() -> impl IntoView {
 
 /// Lists all other non-default settings, so that none affects the run unseen.
 #[component]
-fn Circumstances() -> impl IntoView {
+fn OtherSettings() -> impl IntoView {
     let url = use_url();
-    view! { <small>{move || circumstances(&url.run())}</small> }
+    view! { <small>{move || describe_non_defaults(&url.run())}</small> }
 }
 
 /// The short form, which has controls for the lease and pause durations only.
 #[component]
 fn ShortSentence() -> impl IntoView {
     let url = use_url();
-    let has_duration = move || (schema::PAUSE.matters)(&url.query().params);
+    let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let then = move || {
         let run = url.run();
-        then(run.params().scenario, &run)
+        short_scenario_suffix(run.params().scenario, &run)
     };
     view! {
         <p class="tale">
@@ -68,10 +69,10 @@ fn ShortSentence() -> impl IntoView {
             <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
             {then}
             <span class="w" hidden=move || !has_duration()>
-                {move || before_length(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
             </span>
-            {move || besides_work(&url.run()) + "."}
-            <Circumstances />
+            {move || extra_faults_suffix(&url.run()) + "."}
+            <OtherSettings />
         </p>
     }
 }
@@ -80,15 +81,15 @@ fn ShortSentence() -> impl IntoView {
 #[component]
 fn FullSentence() -> impl IntoView {
     let url = use_url();
-    let has_duration = move || (schema::PAUSE.matters)(&url.query().params);
+    let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let fences_reads = move || {
         let params = url.query().params;
-        params.fence_reads && (schema::MARK.matters)(&params)
+        params.fence_reads && (schema::FENCE_READS.is_relevant)(&params)
     };
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
     // A line can break after a `<select>`, so the period has to share its span.
-    let is_on_lease = Memo::new(move |_| is_on_lease(&url.run()));
-    let ends_with_scenario = move || !has_duration() && after_scenario(&url.run()).is_empty();
+    let is_on_lease = Memo::new(move |_| compares_with_lease(&url.run()));
+    let ends_with_scenario = move || !has_duration() && scenario_suffix(&url.run()).is_empty();
     let before_lease = move || match is_on_lease.get() {
         true => " on a ",
         false if ends_with_scenario() => " The ",
@@ -102,7 +103,7 @@ fn FullSentence() -> impl IntoView {
             if setup.profile().has_lease() && !setup.profile().expires() {
                 " (it never ends)".into()
             } else {
-                granted(&setup)
+                granted_lease_suffix(&setup)
             },
             if has_period { "" } else { "." },
             receiver_name(setup.workload.kind())
@@ -111,14 +112,14 @@ fn FullSentence() -> impl IntoView {
     view! {
         <p class="tale">
             "With "
-            <span class="w"><Choice key=&schema::SERVICE label="Lock service" words=services />","</span>
+            <span class="w"><InlineSelect key=&schema::SERVICE label="Lock service" words=service_options />","</span>
             " "
-            {move || workload_words(workload.get())}
-            <span class:w=ends_with_scenario><Choice key=&schema::SCENARIO label="What happens" words=scenarios />{move || ends_with_scenario().then_some(".")}</span>
+            {move || workload_clause_view(workload.get())}
+            <span class:w=ends_with_scenario><InlineSelect key=&schema::SCENARIO label="What happens" words=scenario_options />{move || ends_with_scenario().then_some(".")}</span>
             <span class="w" hidden=move || !has_duration()>
-                {move || before_length(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
             </span>
-            {move || after_scenario(&url.run())}
+            {move || scenario_suffix(&url.run())}
             <span hidden=move || !url.run().setup().profile().has_lease()>
                 {before_lease}
                 {move || if is_on_lease.get() { "lease of " } else { "lease is " }}
@@ -126,34 +127,38 @@ fn FullSentence() -> impl IntoView {
             </span>
             {after_lease}
             <span class="w">
-                "checks " <Choice key=&schema::STORAGE label="What the storage checks" words=checks /> "."
+                "checks " <InlineSelect key=&schema::STORAGE label="What the storage checks" words=policy_options /> "."
             </span>
             <span hidden=move || !fences_reads()>
-                " Clients send their token " <Choice key=&schema::MARK label="When clients send their token" words=reads /> "."
+                " Clients send their token " <InlineSelect key=&schema::FENCE_READS label="When clients send their token" words=fence_reads_options /> "."
             </span>
-            <Circumstances />
+            <OtherSettings />
         </p>
     }
 }
 
-fn services(_: &Resolved) -> Choices {
-    ServiceKind::ALL.iter().map(|it| (it.word(), service_name(*it).into(), true)).collect()
+fn service_options(_: &Resolved) -> SelectOptions {
+    ServiceKind::ALL.iter().map(|it| (it.keyword(), service_name(*it).into(), true)).collect()
 }
 
-fn workloads(_: &Resolved) -> Choices {
-    WorkloadKind::ALL.iter().map(|it| (it.word(), workload_name(*it).into(), true)).collect()
+fn workload_options(_: &Resolved) -> SelectOptions {
+    WorkloadKind::ALL.iter().map(|it| (it.keyword(), workload_name(*it).into(), true)).collect()
 }
 
 /// Returns the workload's scenarios, always including the current one.
-fn scenarios(run: &Resolved) -> Choices {
+fn scenario_options(run: &Resolved) -> SelectOptions {
     let params = run.params();
-    let offered = Scenario::of(params.workload);
+    let offered = Scenario::for_workload(params.workload);
     let own = Some(&params.scenario).filter(|it| !offered.contains(it));
-    offered.iter().chain(own).map(|&it| (it.word(), scenario_choice(it, run), true)).collect()
+    offered
+        .iter()
+        .chain(own)
+        .map(|&it| (it.keyword(), scenario_option_label(it, run), true))
+        .collect()
 }
 
 /// Renders the clause about the workload, which a single update does not have.
-fn workload_words(workload: WorkloadKind) -> impl IntoView {
+fn workload_clause_view(workload: WorkloadKind) -> impl IntoView {
     let clause = workload_clause(workload)?;
     Some(match workload.is_scheduled() {
         true => Either::Left(view! {
@@ -165,40 +170,41 @@ fn workload_words(workload: WorkloadKind) -> impl IntoView {
     })
 }
 
-fn reads(_: &Resolved) -> Choices {
+fn fence_reads_options(_: &Resolved) -> SelectOptions {
     vec![("on", "with reads too".into(), true), ("off", "only with writes".into(), true)]
 }
 
 /// Returns the storage policies of the workload.
-fn checks(run: &Resolved) -> Choices {
+fn policy_options(run: &Resolved) -> SelectOptions {
     let params = run.params();
-    let check = |&policy: &Policy| {
-        let is_possible = params.allows(policy) || why_unavailable(policy, params).is_none();
+    let check = |&policy: &StorageCheckKind| {
+        let is_possible =
+            params.supports_policy(policy) || unsupported_reason(policy, params).is_none();
         let none = format!(" ({} has none)", service_name(params.service));
         let name = policy_name(policy).to_string() + if is_possible { "" } else { &none };
-        (policy.word(), name, is_possible)
+        (policy.keyword(), name, is_possible)
     };
-    policies(params.workload).iter().map(check).collect()
+    storage_policies(params.workload).iter().map(check).collect()
 }
 
 /// The options of a `<select>`: the value in the query, the label, and whether it is enabled.
-type Choices = Vec<(&'static str, String, bool)>;
+type SelectOptions = Vec<(&'static str, String, bool)>;
 
 /// An inline `<select>` for a key, or plain text if the key is not editable.
 #[component]
-fn Choice(
+fn InlineSelect(
     key: &'static Key,
     label: &'static str,
-    words: fn(&Resolved) -> Choices,
+    words: fn(&Resolved) -> SelectOptions,
 ) -> impl IntoView {
     let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
     let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
     let choose = move |word: String| {
         let pick = match key.name {
-            schema::name::SERVICE => ServiceKind::from_word(&word).map(Pick::Service),
-            schema::name::WORKLOAD => WorkloadKind::from_word(&word).map(Pick::Workload),
-            schema::name::SCENARIO => Scenario::from_word(&word).map(Pick::Scenario),
-            _ => key.kind.parse(&word).map(|value| Pick::Value(key, value)),
+            schema::name::SERVICE => ServiceKind::from_keyword(&word).map(UserChoice::Service),
+            schema::name::WORKLOAD => WorkloadKind::from_keyword(&word).map(UserChoice::Workload),
+            schema::name::SCENARIO => Scenario::from_keyword(&word).map(UserChoice::Scenario),
+            _ => key.kind.parse(&word).map(|value| UserChoice::Value(key, value)),
         };
         if let Some(pick) = pick {
             navigator.pick(Change::Step, pick);
@@ -225,11 +231,11 @@ fn Choice(
 #[component]
 fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
     let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
-    let printed = move || key.kind.shown((key.get)(&url.query()));
-    let unit = move || key.kind.unit((key.get)(&url.query()));
+    let printed = move || key.kind.display_text((key.get)(&url.query()));
+    let unit = move || key.kind.unit_suffix((key.get)(&url.query()));
     let step = move |by: i32| {
         let current = url.query_untracked();
-        let duration = (key.get)(&current).length().unwrap_or_default();
+        let duration = (key.get)(&current).duration().unwrap_or_default();
         let half = locksim_model::Duration::from_millis(500);
         let next = if by < 0 { duration.saturating_sub(half) } else { duration + half };
         set_key(navigator, Change::Adjustment(key.name), key, &next.to_string());
@@ -249,8 +255,8 @@ fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
             aria-label=label
             prop:value=printed
             value=printed
-            on:change:target=move |event| error.enter(key, &event.target())
-            on:click:target=move |event| browser::select_number(&event.target())
+            on:change:target=move |event| error.apply_input(key, &event.target())
+            on:click:target=move |event| browser::select_input_text(&event.target())
             on:keydown=move |event| {
                 let by = match event.key().as_str() {
                     "ArrowUp" => 1,
@@ -282,14 +288,14 @@ impl FieldError {
     }
 
     /// Applies the input's value. An invalid value sets the error and leaves the query unchanged.
-    pub fn enter(self, key: &'static Key, input: &web_sys::HtmlInputElement) {
+    pub fn apply_input(self, key: &'static Key, input: &web_sys::HtmlInputElement) {
         let FieldError { message, url, navigator } = self;
-        let current = || key.kind.shown((key.get)(&url.query_untracked()));
+        let current = || key.kind.display_text((key.get)(&url.query_untracked()));
         let params = url.query_untracked().params;
         let typed =
-            key.kind.parse_typed(&input.value()).map_err(|why| format!("{}: {why}", key.name));
+            key.kind.parse_user_input(&input.value()).map_err(|why| format!("{}: {why}", key.name));
         match typed.and_then(|value| conflict_message(&params, key, value).map_or(Ok(value), Err)) {
-            Ok(value) => navigator.pick(Change::Step, Pick::Value(key, value)),
+            Ok(value) => navigator.pick(Change::Step, UserChoice::Value(key, value)),
             Err(why) => message.set(Some(format!("{why} It stays at {}.", current()))),
         }
         input.set_value(&current());
@@ -310,7 +316,9 @@ fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> 
     let query_string =
         [&Query::from(*params).print(), "&", key.name, "=", &key.kind.print(value)].concat();
     Query::parse(&query_string).1.into_iter().find_map(|notice| match notice {
-        Notice::Senseless { conflict, .. } if conflict.word() == key.name => Some(notice.mistake()),
+        Notice::ConflictingValue { conflict, .. } if conflict.keyword() == key.name => {
+            Some(notice.message())
+        }
         _ => None,
     })
 }
@@ -318,6 +326,6 @@ fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> 
 /// Sets a key from its text in a query string, ignoring invalid values.
 pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, word: &str) {
     if let Some(value) = key.kind.parse(word) {
-        navigator.pick(change, Pick::Value(key, value));
+        navigator.pick(change, UserChoice::Value(key, value));
     }
 }

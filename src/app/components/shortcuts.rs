@@ -2,7 +2,7 @@
 //! and Ctrl+Z undoes the last edit.
 
 use leptos::prelude::*;
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
@@ -31,7 +31,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .pips"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_presenting = untrack(|| lesson.is_presenting());
-        let is_figure = url.place() == Place::Embedded;
+        let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = player.progress_untracked().elapsed.is_none();
         let navigates_slides = is_presenting && !matches("input, select");
         match event.key().to_ascii_lowercase().as_str() {

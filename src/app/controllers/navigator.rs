@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use locksim_analysis::quiz::Answer;
 use locksim_model::Time;
-use locksim_params::presets::Pick;
-use locksim_params::{Params, Query, Quiz, Subject, View};
-use locksim_view::diagram::{Place, Story};
+use locksim_params::presets::UserChoice;
+use locksim_params::{Params, Query, Quiz, QuizSubject, ViewOptions};
+use locksim_view::diagram::{Placement, Story};
 
 use super::playback::Playback;
 use crate::app::browser;
@@ -50,7 +50,7 @@ impl Navigator {
     pub fn start(self) {
         self.seek_to_query();
         // An embedded figure adds no history entries, and its script sets the theme.
-        if self.url.place() != Place::Page {
+        if self.url.place() != Placement::Page {
             return;
         }
         Effect::new(move || browser::set_theme(self.url.query().view.theme));
@@ -79,7 +79,7 @@ impl Navigator {
 
     /// Seeks to the time in the query, if any. A presentation starts at the first keyframe.
     fn seek_to_query(self) {
-        let at = self.url.query_untracked().view.t;
+        let at = self.url.query_untracked().view.time;
         if !at.is_zero() {
             self.playback.seek(Time::ZERO + at);
         } else if untrack(|| self.lesson.is_presenting()) {
@@ -99,10 +99,13 @@ impl Navigator {
 
     /// Navigates to an unrelated run, keeping the theme and presentation mode.
     pub fn open(self, query: Query) {
-        let View { theme, present, .. } = self.url.query_untracked().view;
+        let ViewOptions { theme, present, .. } = self.url.query_untracked().view;
         self.panels.close(Panel::Compare);
         self.url.reset_picker();
-        self.navigate(Change::Step, Query { view: View { theme, present, ..query.view }, ..query });
+        self.navigate(
+            Change::Step,
+            Query { view: ViewOptions { theme, present, ..query.view }, ..query },
+        );
         if let Some(panel) = Panel::opened_by(&query) {
             self.panels.open(panel);
         }
@@ -116,12 +119,12 @@ impl Navigator {
     }
 
     /// Applies a selection, along with the preset values that it implies.
-    pub fn pick(self, change: Change, pick: Pick) {
+    pub fn pick(self, change: Change, pick: UserChoice) {
         self.edit(change, |params| self.url.apply_pick(params, pick));
     }
 
     /// Navigates to the current run with other display options.
-    pub fn edit_view(self, edit: impl FnOnce(&mut View)) {
+    pub fn edit_view(self, edit: impl FnOnce(&mut ViewOptions)) {
         let mut query = *self.url.query_untracked();
         edit(&mut query.view);
         self.navigate(Change::Step, query);
@@ -138,7 +141,7 @@ impl Navigator {
     /// Asks the user to predict the stored value.
     pub fn start_quiz(self) {
         self.panels.close_all();
-        self.edit_view(|view| view.quiz = Some(Quiz { subject: Subject::Stored, at: None }));
+        self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));
     }
 
     /// Records the user's answer and plays the rest of the run.
@@ -147,6 +150,6 @@ impl Navigator {
         let mut query = *self.url.query_untracked();
         query.view.quiz = None;
         self.url.replace(query);
-        self.playback.play(Story::decisive);
+        self.playback.play(Story::decisive_keyframe_ms);
     }
 }

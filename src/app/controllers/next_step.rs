@@ -1,10 +1,10 @@
 //! The action of the next button: skip to the end, continue the lesson, or apply the follow-up.
 
 use leptos::prelude::*;
-use locksim_check::next_step::Action;
+use locksim_check::next_step::FollowUpAction;
 use locksim_params::Query;
-use locksim_view::course::Position;
-use locksim_view::diagram::Place;
+use locksim_view::course::LessonPosition;
+use locksim_view::diagram::Placement;
 
 use super::navigator::Navigator;
 use super::playback::Playback;
@@ -66,14 +66,14 @@ impl NextStep {
             self.player.show_whole_run();
             return true;
         }
-        match untrack(|| self.lesson.step()).map(Position::next) {
+        match untrack(|| self.lesson.step()).map(LessonPosition::next) {
             Some(Some(step)) => self.play_difference(|| {
                 self.panels.close_all();
-                self.navigator.open(*step.stop().query());
+                self.navigator.open(*step.step().query());
             }),
             Some(None) => self.player.show_summary(),
             None if untrack(|| self.url.is_client_view()) => {
-                self.play_difference(|| self.navigator.edit_view(|view| view.veil = false));
+                self.play_difference(|| self.navigator.edit_view(|view| view.client_view = false));
             }
             None => {
                 let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
@@ -83,11 +83,11 @@ impl NextStep {
                     return false;
                 };
                 match &follow_up.reply.action {
-                    Action::Grow => {
-                        let losses = follow_up.reply.losses.clone();
+                    FollowUpAction::ExtendFault => {
+                        let losses = follow_up.reply.loss_intervals.clone();
                         self.run.when_ready(move || self.resizer.grow_until_loss(&losses));
                     }
-                    Action::Show(query) => self.play_difference(|| {
+                    FollowUpAction::ShowRun(query) => self.play_difference(|| {
                         self.navigator.edit(Change::Step, |it| *it = Query::parse(query).0.params);
                     }),
                 }
@@ -114,9 +114,11 @@ impl NextStep {
     fn play_difference(self, navigate: impl FnOnce()) {
         let before = self.run.scene_untracked();
         navigate();
-        self.playback.play(move |story| story.beats[story.first_news(before.story())].start());
-        if self.url.place() == Place::Page {
-            request_animation_frame(|| browser::reveal("#simulator .strip"));
+        self.playback.play(move |story| {
+            story.keyframes[story.first_new_keyframe(before.story())].start_ms()
+        });
+        if self.url.place() == Placement::Page {
+            request_animation_frame(|| browser::scroll_into_view("#simulator .strip"));
         }
     }
 }

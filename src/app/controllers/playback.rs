@@ -58,8 +58,8 @@ impl Playback {
     fn end(self) -> f64 {
         let scene = self.run.scene_untracked();
         let story = scene.story();
-        untrack(|| self.quiz.open_question()).map_or(story.length, |question| {
-            story.before(question.puzzle.hidden_from, &self.timeline.axis_untracked())
+        untrack(|| self.quiz.open_question()).map_or(story.duration_ms, |question| {
+            story.ms_before_reveal(question.puzzle.hidden_from, &self.timeline.axis_untracked())
         })
     }
 
@@ -68,7 +68,7 @@ impl Playback {
         self.run.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
                 let axis = self.timeline.axis_untracked();
-                self.player.seek(self.run.scene_untracked().story().until(at, &axis));
+                self.player.seek(self.run.scene_untracked().story().ms_to_reach(at, &axis));
             }
         });
     }
@@ -78,12 +78,17 @@ impl Playback {
         self.run.when_ready(move || {
             let scene = self.run.scene_untracked();
             let (story, end) = (scene.story(), self.end());
-            let count = (0..story.beats.len()).take_while(|&it| story.after(it) < end).count();
-            let current =
-                self.player.progress_untracked().elapsed.map(|it| story.told(it) as usize);
+            let count = (0..story.keyframes.len())
+                .take_while(|&it| story.keyframe_shown_ms(it) < end)
+                .count();
+            let current = self
+                .player
+                .progress_untracked()
+                .elapsed
+                .map(|it| story.keyframe_progress(it) as usize);
             let target = current.unwrap_or(count).saturating_add_signed(keyframes);
             if target < count {
-                self.player.seek(story.after(target));
+                self.player.seek(story.keyframe_shown_ms(target));
             } else {
                 self.player.show_whole_run();
             }

@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
-use locksim_view::course::Position;
+use locksim_view::course::LessonPosition;
 
 use super::navigator::Navigator;
 use super::next_step::NextStep;
@@ -90,9 +90,9 @@ impl Presenter {
         self.run.when_ready(move || {
             let scene = self.run.scene_untracked();
             let elapsed = self.player.progress_untracked().elapsed;
-            let first = elapsed.map(|elapsed| scene.story().told(elapsed) as usize);
+            let first = elapsed.map(|elapsed| scene.story().keyframe_progress(elapsed) as usize);
             if let Some(first) = first {
-                self.player.seek(scene.story().after(first));
+                self.player.seek(scene.story().keyframe_shown_ms(first));
             }
             if self.url.query_untracked() != previous {
                 self.visited.write_value().push((previous, first.unwrap_or(usize::MAX)));
@@ -106,13 +106,13 @@ impl Presenter {
             return self.player.show_whole_run();
         }
         let frame = self.timeline.frame_untracked();
-        let keyframe = frame.playhead.as_ref().map_or(usize::MAX, |it| it.beat);
+        let keyframe = frame.playhead.as_ref().map_or(usize::MAX, |it| it.keyframe);
         let previous = match self.visited.with_value(|visited| visited.last().copied()) {
             _ if self.quiz.open_question().is_some() => None,
             Some((previous, first)) => (keyframe <= first).then_some(previous),
             None => {
-                let step = untrack(|| self.lesson.step()).and_then(Position::previous);
-                step.filter(|_| keyframe == 0).map(|it| it.stop().query())
+                let step = untrack(|| self.lesson.step()).and_then(LessonPosition::previous);
+                step.filter(|_| keyframe == 0).map(|it| it.step().query())
             }
         };
         match previous {

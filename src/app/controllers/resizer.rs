@@ -3,10 +3,10 @@
 use leptos::prelude::*;
 use locksim_analysis::run::Interval;
 use locksim_model::{Duration, Time};
-use locksim_params::presets::Pick;
+use locksim_params::presets::UserChoice;
 use locksim_params::{Params, Value, ranges, schema};
-use locksim_view::diagram::{Grip, HandleKind, Held, handles, nearest};
-use locksim_view::text::shortest_loss;
+use locksim_view::diagram::{HandleDrag, HandleKind, HandlePosition, handles, snap_to_step};
+use locksim_view::text::loss_threshold_verdict;
 
 use super::navigator::Navigator;
 use crate::app::browser;
@@ -61,34 +61,34 @@ impl Resizer {
     }
 
     /// Stops playback and starts a drag, which pins the axis.
-    pub fn grab(self, Grip { handle, .. }: Grip) {
+    pub fn grab(self, HandlePosition { handle, .. }: HandlePosition) {
         self.player.show_whole_run();
         self.url.end_adjustment();
         let axis = self.timeline.frame_untracked().diagram.axis.clone();
-        let length = duration_of(&self.url.query_untracked().params, handle.kind);
-        self.drag.grab(Held { handle, length, axis });
+        let duration = duration_of(&self.url.query_untracked().params, handle.kind);
+        self.drag.grab(HandleDrag { handle, duration, axis });
     }
 
     /// Sets a duration, rounded to the nearest step.
     pub fn set(self, kind: HandleKind, duration: Duration) {
         let (min, max, step) = slider_range(kind);
-        let duration = nearest(duration, step, &(min..=max));
+        let duration = snap_to_step(duration, step, &(min..=max));
         if duration_of(&self.url.query_untracked().params, kind) == duration {
             return;
         }
-        self.drag.update(|held| held.length = duration);
+        self.drag.update(|held| held.duration = duration);
         let key = match kind {
             HandleKind::Lease => &schema::LEASE,
             HandleKind::Pause => &schema::PAUSE,
         };
         self.navigator
-            .pick(Change::Adjustment(key.name), Pick::Value(key, Value::Length(duration)));
+            .pick(Change::Adjustment(key.name), UserChoice::Value(key, Value::Duration(duration)));
     }
 
     /// Zooms out until the dragged handle is visible.
     pub fn zoom_to_fit(self) {
         self.drag.update(|held| {
-            while held.axis.x(held.handle.from + held.length) > held.axis.width() - 20.0 {
+            while held.axis.x(held.handle.from + held.duration) > held.axis.width() - 20.0 {
                 held.axis = held.axis.zoomed_out(1.2);
             }
         });
@@ -97,23 +97,24 @@ impl Resizer {
     /// Moves the dragged handle.
     pub fn drag_to(self, x: f64) {
         if let Some(held) = self.drag.handle_untracked() {
-            let left = self.timeline.frame_untracked().diagram.left;
+            let left = self.timeline.frame_untracked().diagram.axis_left;
             let at = held.axis.time((x - left).min(held.axis.width()));
             self.set(held.handle.kind, at.since(held.handle.from));
         }
     }
 
     /// Returns the drag with an extended axis, if `x` is far enough right to need one.
-    pub fn extended(self, x: f64) -> Option<Held> {
+    pub fn extended_drag(self, x: f64) -> Option<HandleDrag> {
         let held = self.drag.handle_untracked()?;
-        let axis = held.axis.grown_for(x - self.timeline.frame_untracked().diagram.left)?;
-        Some(Held { axis, ..held })
+        let axis =
+            held.axis.extended_for_drag(x - self.timeline.frame_untracked().diagram.axis_left)?;
+        Some(HandleDrag { axis, ..held })
     }
 
     /// Extends the axis on every animation frame while the pointer stays past its right edge.
     pub fn auto_extend(self, pointer_x: impl Fn() -> Option<f64> + 'static) {
         if let Some(x) = pointer_x()
-            && let Some(held) = self.extended(x)
+            && let Some(held) = self.extended_drag(x)
         {
             self.drag.grab(held);
             self.drag_to(x);
@@ -135,7 +136,7 @@ impl Resizer {
         // Pin the axis of the longest fault for the whole animation.
         let axis = self.timeline.frame_untracked().diagram.axis.clone();
         let start = end.saturating_sub(PAUSE_STEP * 14).max(PAUSE_STEP);
-        self.drag.grab(Held { handle, length: start, axis });
+        self.drag.grab(HandleDrag { handle, duration: start, axis });
         self.grow(start, limit, self.player.generation());
     }
 
@@ -152,7 +153,10 @@ impl Resizer {
                 self.grow(duration + PAUSE_STEP, limit, generation);
             } else if self.player.generation() == generation {
                 self.drag.release();
-                self.player.show_verdict(shortest_loss(limit, &self.run.scene_untracked().verdict));
+                self.player.show_verdict(loss_threshold_verdict(
+                    limit,
+                    &self.run.scene_untracked().verdict,
+                ));
             }
         };
         set_timeout(next, std::time::Duration::from_millis(delay));

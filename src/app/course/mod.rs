@@ -4,17 +4,17 @@ mod result;
 mod solutions;
 
 use leptos::prelude::*;
-use locksim_params::{Key, Query, View};
+use locksim_params::{Key, Query, ViewOptions};
 use locksim_view::course::{EXERCISES, Exercise, Goal};
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 use result::{Grader, ResultStrip};
 use serde_json::json;
-use solutions::{HandIn, Solutions, numbers};
+use solutions::{SolutionLinks, Solutions, exercise_numbers};
 
 use crate::app::browser;
 use crate::app::components::panels::faults::Faults;
 use crate::app::components::panels::options::Setting;
-use crate::app::components::timeline::Stage;
+use crate::app::components::timeline::Timeline;
 use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
@@ -30,13 +30,14 @@ pub fn Course() -> impl IntoView {
     let complete = move || {
         let link = *url.query();
         let mut number = link.view.exercise;
-        if let Err(mistake) = Exercise::numbered(number) {
+        if let Err(mistake) = Exercise::by_number(number) {
             if number > 0 {
                 url.update_notices(|notices| notices.push(mistake));
             }
-            number = untrack(|| numbers().find(|&it| solutions.get(it).is_none())).unwrap_or(1);
+            number =
+                untrack(|| exercise_numbers().find(|&it| solutions.get(it).is_none())).unwrap_or(1);
         }
-        let whole = answer(url, number, link);
+        let whole = answer_query(url, number, link);
         if whole != link {
             url.replace(whole);
             quiz.clear();
@@ -61,31 +62,35 @@ pub fn Course() -> impl IntoView {
         Some(json!({ "exercise": number.get(), "solved": solved, "query": query }).to_string())
     };
     let task = move || {
-        let (number, exercise) = (number.get(), Exercise::numbered(number.get()).ok()?);
+        let (number, exercise) = (number.get(), Exercise::by_number(number.get()).ok()?);
         Some(view! { <Task number exercise grader solutions /> })
     };
-    let is_page = url.place() == Place::Page;
+    let is_page = url.place() == Placement::Page;
     view! {
         <div class="exercise" data-shown=move || url.query().print() data-exercise=event>
             {is_page.then(|| view! { <Overview solutions /> })}
             {task}
-            {is_page.then(|| view! { <HandIn solutions /> })}
+            {is_page.then(|| view! { <SolutionLinks solutions /> })}
         </div>
     }
 }
 
 /// A link as an answer to an exercise, in the reader's colours.
-fn answer(url: UrlState, exercise: u8, link: Query) -> Query {
+fn answer_query(url: UrlState, exercise: u8, link: Query) -> Query {
     let (theme, impossible) = (url.query_untracked().view.theme, link.view.impossible);
-    let link =
-        Query { view: View { exercise, impossible, theme, ..Query::default().view }, ..link };
-    Exercise::numbered(exercise).map_or(link, |exercise| *exercise.open(&link))
+    let link = Query {
+        view: ViewOptions { exercise, impossible, theme, ..Query::default().view },
+        ..link
+    };
+    Exercise::by_number(exercise).map_or(link, |exercise| *exercise.resolve_query(&link))
 }
 
 /// Goes to an exercise, with the student's solution if there is one.
-fn go(url: UrlState, navigator: Navigator, solutions: Solutions, number: u8) {
-    navigator
-        .navigate(Change::Step, answer(url, number, solutions.get(number).unwrap_or_default()));
+fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, number: u8) {
+    navigator.navigate(
+        Change::Step,
+        answer_query(url, number, solutions.get(number).unwrap_or_default()),
+    );
     request_animation_frame(|| browser::focus("#task"));
 }
 
@@ -100,12 +105,12 @@ fn Overview(solutions: Solutions) -> impl IntoView {
         };
         let current = move || (url.query().view.exercise == number).then_some("step");
         view! {
-            <button class:solved=is_solved aria-label=label title=label aria-current=current on:click=move |_| go(url, navigator, solutions, number)>
+            <button class:solved=is_solved aria-label=label title=label aria-current=current on:click=move |_| open_exercise(url, navigator, solutions, number)>
                 {number}
             </button>
         }
     };
-    view! { <nav aria-label="Exercises">{numbers().zip(EXERCISES).map(button).collect_view()}</nav> }
+    view! { <nav aria-label="Exercises">{exercise_numbers().zip(EXERCISES).map(button).collect_view()}</nav> }
 }
 
 /// One exercise: its task, what may be changed, the run, and the result.
@@ -117,21 +122,21 @@ fn Task(
     solutions: Solutions,
 ) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
-    let has_next = url.place() == Place::Page && usize::from(number) < EXERCISES.len();
+    let has_next = url.place() == Placement::Page && usize::from(number) < EXERCISES.len();
     // The editor puts its handles into the picture, so it comes once the picture is in the page.
     let keeps_rules = RwSignal::new(false);
-    Effect::new(move || keeps_rules.set(exercise.broken_rule(&url.run()).is_none()));
+    Effect::new(move || keeps_rules.set(exercise.rule_violation(&url.run()).is_none()));
     view! {
         <h2 id="task" tabindex="-1">{format!("{number}. {}", exercise.title)}</h2>
         <p class="task">{exercise.task}</p>
         <Show when=move || keeps_rules.get()><Controls exercise /></Show>
-        <Stage />
+        <Timeline />
         <ResultStrip grader>
-            <button class="act" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| go(url, navigator, solutions, number + 1)>
+            <button class="act" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
                 "Next exercise"
             </button>
         </ResultStrip>
-        <Show when=move || grader.is_solved()><p class="learned">{exercise.lesson}</p></Show>
+        <Show when=move || grader.is_solved()><p class="learned">{exercise.takeaway}</p></Show>
         {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"The bounds: "</b>{bounds}</p> })}
         <Help number exercise />
     }
@@ -142,13 +147,13 @@ fn Task(
 fn Controls(exercise: &'static Exercise) -> impl IntoView {
     let url = use_url();
     let setting = move |&key: &&'static Key| {
-        view! { <div hidden=move || !(key.matters)(&url.query().params)><Setting key /></div> }
+        view! { <div hidden=move || !(key.is_relevant)(&url.query().params)><Setting key /></div> }
     };
     let faults = match exercise.goal {
         Goal::Break(bounds) => Some(view! { <Faults bounds /> }),
         Goal::Defend(_) | Goal::ShortestLease => None,
     };
-    view! { <div class="controls">{exercise.keys.iter().map(setting).collect_view()} {faults}</div> }
+    view! { <div class="controls">{exercise.editable_keys.iter().map(setting).collect_view()} {faults}</div> }
 }
 
 /// Hints, one at a time, and the ways out.
@@ -170,7 +175,8 @@ fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
         _ => "Hide the hints",
     };
     let claim = move |_| navigator.edit_view(|view| view.impossible = true);
-    let restart = move |_| navigator.navigate(Change::Step, answer(url, number, Query::default()));
+    let restart =
+        move |_| navigator.navigate(Change::Step, answer_query(url, number, Query::default()));
     view! {
         <ol class="hints" aria-live="polite">{hints}</ol>
         <p class="row">

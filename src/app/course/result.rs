@@ -20,23 +20,23 @@ const DEBOUNCE: Duration = Duration::from_millis(150);
 
 /// What is known of a grade without a search.
 #[derive(Clone, PartialEq)]
-enum Known {
-    Grade(Box<Grade>),
+enum QuickGrade {
+    Ready(Box<Grade>),
     /// The scene of the answer will tell, and is not there yet.
     AwaitsScene,
     NeedsSearch,
 }
 
-impl Known {
-    fn of(run: RunState, (exercise, link): Answer) -> Known {
+impl QuickGrade {
+    fn of(run: RunState, (exercise, link): Answer) -> QuickGrade {
         match Grading::new(exercise, &link) {
-            Grading::Done(grade) => Known::Grade(grade),
+            Grading::Done(grade) => QuickGrade::Ready(grade),
             Grading::Attacking(attack) => {
                 let scene = run.scene();
-                let grade = attack.grade_by(&scene.run, &scene.verdict);
-                grade.map_or(Known::AwaitsScene, |it| Known::Grade(it.into()))
+                let grade = attack.grade_from_run(&scene.run, &scene.verdict);
+                grade.map_or(QuickGrade::AwaitsScene, |it| QuickGrade::Ready(it.into()))
             }
-            Grading::Searching { .. } => Known::NeedsSearch,
+            Grading::Searching { .. } => QuickGrade::NeedsSearch,
         }
     }
 }
@@ -56,11 +56,11 @@ impl Grader {
     pub fn new(url: UrlState, run: RunState) -> Grader {
         let answer = Memo::new(move |_| {
             let query = url.query();
-            Some((Exercise::numbered(query.view.exercise).ok()?, query))
+            Some((Exercise::by_number(query.view.exercise).ok()?, query))
         });
         // Most answers need no search. Their grade keeps up with a drag.
-        let known = Memo::new(move |_| answer.get().map(|answer| Known::of(run, answer)));
-        let needs_search = Signal::derive(move || *known.read() == Some(Known::NeedsSearch));
+        let known = Memo::new(move |_| answer.get().map(|answer| QuickGrade::of(run, answer)));
+        let needs_search = Signal::derive(move || *known.read() == Some(QuickGrade::NeedsSearch));
         let (searched, progress) = (RwSignal::new(None::<(Answer, Grade)>), RwSignal::new(0.0));
         let searched_grade = move |answer| {
             searched.get().filter(|(graded, _)| *graded == answer).map(|(_, grade)| grade)
@@ -81,11 +81,11 @@ impl Grader {
             });
         });
         let grade = Memo::new(move |_| match known.get()? {
-            Known::Grade(grade) => Some(*grade),
-            Known::AwaitsScene => None,
-            Known::NeedsSearch => searched_grade(answer.get()?),
+            QuickGrade::Ready(grade) => Some(*grade),
+            QuickGrade::AwaitsScene => None,
+            QuickGrade::NeedsSearch => searched_grade(answer.get()?),
         });
-        Effect::new(move || run.set_attack(grade.get().and_then(|grade| grade.attack)));
+        Effect::new(move || run.set_attack(grade.get().and_then(|grade| grade.counterexample)));
         Grader { grade, needs_search, progress }
     }
 

@@ -13,25 +13,26 @@ use crate::app::browser;
 pub struct Solutions(RwSignal<BTreeMap<u8, String>>);
 
 /// The numbers of all exercises.
-pub fn numbers() -> impl Iterator<Item = u8> {
+pub fn exercise_numbers() -> impl Iterator<Item = u8> {
     (1..).take(EXERCISES.len())
 }
 
 /// Sandboxes and some privacy settings deny it.
-fn storage() -> Option<web_sys::Storage> {
+fn local_storage() -> Option<web_sys::Storage> {
     window().local_storage().ok()?
 }
 
 /// Each exercise has its own entry, so that two tabs do not lose each other's updates.
-fn key(number: u8) -> String {
+fn storage_key(number: u8) -> String {
     format!("lock-simulator:exercise:{number}")
 }
 
 impl Solutions {
     /// Those of earlier visits.
     pub fn load() -> Solutions {
-        let stored = |number| Some((number, storage()?.get_item(&key(number)).ok()??));
-        Solutions(RwSignal::new(numbers().filter_map(stored).collect()))
+        let stored =
+            |number| Some((number, local_storage()?.get_item(&storage_key(number)).ok()??));
+        Solutions(RwSignal::new(exercise_numbers().filter_map(stored).collect()))
     }
 
     /// The solution to an exercise.
@@ -42,8 +43,8 @@ impl Solutions {
     /// Keeps a solution, in place of an earlier one.
     pub fn add(self, solution: &Query) {
         let (number, link) = (solution.view.exercise, solution.print());
-        if let Some(storage) = storage() {
-            let _ = storage.set_item(&key(number), &link);
+        if let Some(storage) = local_storage() {
+            let _ = storage.set_item(&storage_key(number), &link);
         }
         self.0.write().insert(number, link);
     }
@@ -51,7 +52,7 @@ impl Solutions {
 
 /// All solutions as links, for a teacher.
 #[component]
-pub fn HandIn(solutions: Solutions) -> impl IntoView {
+pub fn SolutionLinks(solutions: Solutions) -> impl IntoView {
     let links = move || {
         let address = browser::url();
         let page = address.split(['?', '#']).next().unwrap_or_default();

@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use locksim_model::Time;
-use locksim_params::{Query, View};
-use locksim_view::diagram::embed::steered;
+use locksim_params::{Query, ViewOptions};
+use locksim_view::diagram::embed::merge_queries;
 use wasm_bindgen::JsCast as _;
 use web_sys::CustomEvent;
 
@@ -24,7 +24,7 @@ struct Commands {
     playback: Playback,
     navigator: Navigator,
     /// The query that the host page set last.
-    authored: StoredValue<String>,
+    host_query: StoredValue<String>,
 }
 
 /// Listens for commands, each a name, a space and an argument. `query` is the host's initial query.
@@ -35,7 +35,7 @@ pub fn listen(query: String) {
         player: use_player(),
         playback: use_playback(),
         navigator: use_navigator(),
-        authored: StoredValue::new(query),
+        host_query: StoredValue::new(query),
     };
     Effect::new(move || {
         browser::listen(&window(), "lock-simulator:command", move |event| {
@@ -51,14 +51,14 @@ impl Commands {
     fn execute(self, name: &str, argument: &str) {
         match name {
             "show" => {
-                self.show(&steered(
-                    &self.authored.get_value(),
+                self.show(&merge_queries(
+                    &self.host_query.get_value(),
                     argument,
                     &self.url.query_untracked(),
                 ));
-                self.authored.set_value(argument.into());
+                self.host_query.set_value(argument.into());
             }
-            "reset" => self.navigator.load(&self.authored.get_value()),
+            "reset" => self.navigator.load(&self.host_query.get_value()),
             _ => {
                 let (name, argument) = (name.to_string(), argument.to_string());
                 self.run.when_ready(move || self.control_playback(&name, &argument));
@@ -85,7 +85,8 @@ impl Commands {
     /// Displays another query. A change of theme alone does not interrupt playback.
     fn show(self, query_string: &str) {
         let ((query, notices), shown) = (Query::parse(query_string), self.url.query_untracked());
-        let rethemed = Query { view: View { theme: query.view.theme, ..shown.view }, ..*shown };
+        let rethemed =
+            Query { view: ViewOptions { theme: query.view.theme, ..shown.view }, ..*shown };
         if *query == rethemed && notices.is_empty() {
             self.url.update_notices(Vec::clear);
             self.url.set(*query);

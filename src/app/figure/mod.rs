@@ -5,9 +5,9 @@ pub mod commands;
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use locksim_analysis::quiz::Puzzle;
+use locksim_analysis::quiz::QuizQuestion;
 use locksim_params::{Keyword, Query};
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 use serde_json::json;
 
 use crate::app::browser;
@@ -20,26 +20,26 @@ use crate::app::tasks::worker::Response;
 /// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
 /// and the button stays as it is.
 #[derive(Clone)]
-pub struct Prepared(Arc<Response<FollowUpRequest>>);
+pub struct PrecomputedFollowUp(Arc<Response<FollowUpRequest>>);
 
-impl Prepared {
+impl PrecomputedFollowUp {
     /// Works it out.
     #[cfg(feature = "ssr")]
-    pub fn of(query: &locksim_params::ResolvedQuery) -> Prepared {
+    pub fn compute(query: &locksim_params::ResolvedQuery) -> PrecomputedFollowUp {
         use crate::app::tasks::worker::Request as _;
 
         let request = FollowUpRequest(*query.run());
-        Prepared(
+        PrecomputedFollowUp(
             Response { request, reply: FollowUpRequest::reply(&request.query_string()) }.into(),
         )
     }
 
     /// Reads it from the static figure in the page, if there is one.
-    pub fn of_page() -> Option<Prepared> {
+    pub fn from_page() -> Option<PrecomputedFollowUp> {
         let figure = browser::find("[data-follow-up]")?;
         let request = FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
         let reply = serde_json::from_str(&figure.get_attribute("data-follow-up")?).ok()?;
-        Some(Prepared(Response { request, reply }.into()))
+        Some(PrecomputedFollowUp(Response { request, reply }.into()))
     }
 }
 
@@ -49,9 +49,9 @@ pub fn Figure(
     /// The text after the question mark.
     query: String,
     /// The follow-up of the static figure.
-    prepared: Option<Prepared>,
+    prepared: Option<PrecomputedFollowUp>,
 ) -> impl IntoView {
-    init_page(&query, Place::Embedded);
+    init_page(&query, Placement::Embedded);
     commands::listen(query);
     let (url, run, quiz) = (use_url(), use_run(), use_quiz());
     let follow_up = prepared.as_ref().and_then(|it| serde_json::to_string(&it.0.reply).ok());
@@ -60,14 +60,14 @@ pub fn Figure(
     let controls = move || [url.query().view.controls.print()];
     let headline = move || {
         let would_tell = quiz.open_question().is_some() || url.is_client_view() || run.is_pending();
-        (!would_tell).then(|| run.scene().run.trace.outcome.class().word())
+        (!would_tell).then(|| run.scene().run.trace.outcome.class().keyword())
     };
     let answer = move || {
         let (question, given) = quiz.answered()?;
-        let Puzzle { subject, right, .. } = question.puzzle;
-        let [answer, right] = [given, right].map(|answer| answer.word(subject));
+        let QuizQuestion { subject, correct_answer, .. } = question.puzzle;
+        let [answer, right] = [given, correct_answer].map(|answer| answer.keyword(subject));
         let query = url.run().print();
-        let detail = json!({ "query": query, "question": subject.word(), "answer": answer, "right": right, "correct": answer == right });
+        let detail = json!({ "query": query, "question": subject.keyword(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
     // The script beside the figure tells the page around it.

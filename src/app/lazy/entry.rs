@@ -5,15 +5,15 @@ use web_sys::HtmlElement;
 use super::{LoadError, replace_content};
 use crate::app::browser;
 use crate::app::check::CheckPage;
-use crate::app::check::requests::{AnswerTo, PlotOf};
+use crate::app::check::requests::{PlotRequest, ReportRequest};
 use crate::app::run_page::mount_run;
 use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::worker::{Request as _, reply_as_json};
 
 split!(run_page() -> Mount, from page: mount_run);
 split!(check_page() -> Mount, from check: |root| replace_content(root, CheckPage));
-split!(answer(query: &str) -> String, from check: reply_as_json::<AnswerTo>(query));
-split!(plot(query: &str) -> String, from check: reply_as_json::<PlotOf>(query));
+split!(report(query: &str) -> String, from check: reply_as_json::<ReportRequest>(query));
+split!(plot(query: &str) -> String, from check: reply_as_json::<PlotRequest>(query));
 split!(verdict(query: &str) -> String, from advice: reply_as_json::<VerdictRequest>(query));
 split!(follow_up(query: &str) -> String, from advice: reply_as_json::<FollowUpRequest>(query));
 
@@ -25,7 +25,7 @@ pub type Mount = fn(HtmlElement);
 /// # Errors
 ///
 /// If the chunk cannot be fetched.
-pub async fn components() -> Result<Mount, LoadError> {
+pub async fn load_components() -> Result<Mount, LoadError> {
     if browser::find(".check").is_some() { check_page().await } else { run_page().await }
 }
 
@@ -34,10 +34,10 @@ pub async fn components() -> Result<Mount, LoadError> {
 /// # Errors
 ///
 /// If the chunk cannot be fetched.
-pub async fn work(message: &str) -> Result<String, LoadError> {
+pub async fn handle_message(message: &str) -> Result<String, LoadError> {
     match message.split_once('?') {
-        Some((AnswerTo::NAME, query)) => answer(query).await,
-        Some((PlotOf::NAME, query)) => plot(query).await,
+        Some((ReportRequest::NAME, query)) => report(query).await,
+        Some((PlotRequest::NAME, query)) => plot(query).await,
         Some((VerdictRequest::NAME, query)) => verdict(query).await,
         Some((FollowUpRequest::NAME, query)) => follow_up(query).await,
         Some(_) | None => Ok(String::new()),

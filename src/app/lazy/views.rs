@@ -51,10 +51,10 @@ pub enum Chunk {
 }
 
 /// Resolves to whether the chunk could be loaded.
-type Fetched = Pin<Box<dyn Future<Output = bool>>>;
+type FetchFuture = Pin<Box<dyn Future<Output = bool>>>;
 
 impl Chunk {
-    fn fetch(self, container: HtmlElement, contexts: ContextBridge) -> Fetched {
+    fn fetch(self, container: HtmlElement, contexts: ContextBridge) -> FetchFuture {
         match self {
             Chunk::Log => Box::pin(async move { log(container, contexts).await.is_ok() }),
             Chunk::Options => Box::pin(async move { options(container, contexts).await.is_ok() }),
@@ -86,7 +86,7 @@ pub fn load(
         return;
     }
     is_fetched.set_value(true);
-    let focused = browser::focused_in(&container);
+    let focused = browser::focused_control_id(&container);
     let _ = container.set_attribute("aria-busy", "true");
     spawn_local(async move {
         let is_loaded = chunk.fetch(container.clone(), contexts).await;
@@ -95,7 +95,7 @@ pub fn load(
             is_fetched.set_value(false);
             replace_content(container, LoadFailed);
         } else if let Some(focused) = focused {
-            browser::focus_in(&container, &focused);
+            browser::restore_focus(&container, &focused);
         }
     });
 }

@@ -1,11 +1,11 @@
 //! The main page: the simulator, and the sections below it.
 
-mod live;
+mod inline_figure;
 mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 
 use crate::app::browser;
 use crate::app::components::caption::PrintedUrl;
@@ -20,8 +20,8 @@ pub fn Simulator(
     /// The text after the question mark.
     query: String,
 ) -> impl IntoView {
-    init_page(&query, Place::Page);
-    sections::follow();
+    init_page(&query, Placement::Page);
+    sections::init();
     let (player, quiz, lesson) = (use_player(), use_quiz(), use_lesson());
     let shows_summary = move || player.progress().shows_summary;
     view! {

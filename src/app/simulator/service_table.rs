@@ -3,34 +3,37 @@
 use std::time::Duration;
 
 use leptos::prelude::*;
-use locksim_analysis::table::{self, Classes, best_check, column, has_usual_lengths, rows};
-use locksim_model::{OutcomeClass, Policy, ServiceKind, Setup};
+use locksim_analysis::table::{
+    self, BatchClassifier, best_storage_check, column_params, has_default_durations, rows,
+};
+use locksim_model::{OutcomeClass, ServiceKind, Setup, StorageCheckKind};
 use locksim_params::{Keyword, Params, Resolved, Scenario};
 use locksim_view::text::{
-    capital, check_word, class_meaning, class_name, scenario_name, seconds, service_name,
+    capitalize, class_description, class_name, format_duration, policy_short_name, scenario_name,
+    service_name,
 };
 
-use super::live::Live;
+use super::inline_figure::InlineFigure;
 use crate::app::browser;
 use crate::app::context::use_url;
 use crate::app::tasks::slices::run_in_slices;
 
 /// What the storage can check in the second column of each service.
-const CHECKS: [(Option<Policy>, &str); 4] = [
+const POLICY_OPTIONS: [(Option<StorageCheckKind>, &str); 4] = [
     (None, "what suits the service"),
-    (Some(Policy::Fencing), "fencing tokens"),
-    (Some(Policy::Conditional), "versions"),
-    (Some(Policy::Value), "lock values"),
+    (Some(StorageCheckKind::Fencing), "fencing tokens"),
+    (Some(StorageCheckKind::Conditional), "versions"),
+    (Some(StorageCheckKind::LockValue), "lock values"),
 ];
 
 /// More services side by side would not fit a phone, so the others get a second table.
 const SERVICES_PER_TABLE: usize = 5;
 
 /// How many steps are simulated before the table is shown. That is enough for a table of usual runs.
-const AT_ONCE: u64 = 100_000;
+const INITIAL_STEP_BUDGET: u64 = 100_000;
 
 /// The classes of the runs that are over, in the order of the cells.
-type Found = RwSignal<Vec<OutcomeClass>>;
+type CellOutcomes = RwSignal<Vec<OutcomeClass>>;
 
 /// A cell of the table.
 #[derive(Clone, Copy, PartialEq)]
@@ -38,7 +41,7 @@ struct Cell {
     service: ServiceKind,
     scenario: Scenario,
     /// Whether it is in the second column of its service.
-    is_checked: bool,
+    has_storage_check: bool,
 }
 
 /// The table, with the other settings of the run above.
@@ -54,8 +57,14 @@ pub fn ServiceTable() -> impl IntoView {
         Params { service, scenario, storage, faults, ..url.query().params }
     });
     let shown = RwSignal::new(None);
-    let table = move || tables(&params.get(), CHECKS[check.get().min(CHECKS.len() - 1)].0, shown);
-    let option = |(place, (_, says)): (usize, (Option<Policy>, &'static str))| {
+    let table = move || {
+        render_tables(
+            &params.get(),
+            POLICY_OPTIONS[check.get().min(POLICY_OPTIONS.len() - 1)].0,
+            shown,
+        )
+    };
+    let option = |(place, (_, says)): (usize, (Option<StorageCheckKind>, &'static str))| {
         view! { <option value=place.to_string() selected=move || check.get() == place>{says}</option> }
     };
     let checks = move || match params.get().workload.is_scheduled() {
@@ -68,9 +77,9 @@ pub fn ServiceTable() -> impl IntoView {
         <p class="lead">"Left: the storage checks nothing. Right: it checks " {checks}</p>
         {table}
         <p class="small">
-            "Press a cell to see its run. Lease "{move || seconds(params.get().lease)}", and "
-            {move || seconds(params.get().pause)} " of trouble"
-            {move || has_usual_lengths(&params.get()).then_some(" (more with Kubernetes and Consul)")}
+            "Press a cell to see its run. Lease "{move || format_duration(params.get().lease)}", and "
+            {move || format_duration(params.get().pause)} " of trouble"
+            {move || has_default_durations(&params.get()).then_some(" (more with Kubernetes and Consul)")}
             ". In the second column, the storage checks "
             <select
                 name="check"
@@ -79,7 +88,7 @@ pub fn ServiceTable() -> impl IntoView {
                 aria-label="What the storage checks in the second column"
                 on:change:target=move |event| check.set(event.target().value().parse().unwrap_or_default())
             >
-                {CHECKS.into_iter().enumerate().map(option).collect_view()}
+                {POLICY_OPTIONS.into_iter().enumerate().map(option).collect_view()}
             </select>
             "."
         </p>
@@ -87,13 +96,17 @@ pub fn ServiceTable() -> impl IntoView {
 }
 
 impl Cell {
-    fn storage(self, params: &Params, check: Option<Policy>) -> Policy {
-        if self.is_checked { second(self.service, params, check) } else { Policy::Any }
+    fn storage(self, params: &Params, check: Option<StorageCheckKind>) -> StorageCheckKind {
+        if self.has_storage_check {
+            second_column_policy(self.service, params, check)
+        } else {
+            StorageCheckKind::Unchecked
+        }
     }
 
-    fn run(self, params: &Params, check: Option<Policy>) -> Resolved {
-        table::cell(
-            &column(params, self.service),
+    fn run(self, params: &Params, check: Option<StorageCheckKind>) -> Resolved {
+        table::cell_run(
+            &column_params(params, self.service),
             self.service,
             self.scenario,
             self.storage(params, check),
@@ -102,57 +115,61 @@ impl Cell {
 }
 
 /// The check in the second column of a service.
-fn second(service: ServiceKind, params: &Params, check: Option<Policy>) -> Policy {
-    check.unwrap_or_else(|| best_check(&Params { service, ..*params }))
+fn second_column_policy(
+    service: ServiceKind,
+    params: &Params,
+    check: Option<StorageCheckKind>,
+) -> StorageCheckKind {
+    check.unwrap_or_else(|| best_storage_check(&Params { service, ..*params }))
 }
 
-fn tables(
+fn render_tables(
     params: &Params,
-    check: Option<Policy>,
+    check: Option<StorageCheckKind>,
     shown: RwSignal<Option<Cell>>,
 ) -> impl IntoView + use<> {
-    let (found, mut runs) = (Found::default(), Vec::new());
+    let (found, mut runs) = (CellOutcomes::default(), Vec::new());
     let tables = ServiceKind::ALL
         .chunks(SERVICES_PER_TABLE)
-        .map(|services| table(services, params, check, shown, found, &mut runs))
+        .map(|services| render_table(services, params, check, shown, found, &mut runs))
         .collect_view();
     simulate(runs, found);
     let key = move || {
         let is_used = |class: &OutcomeClass| found.read().contains(class);
-        let entry = |class| view! { <li><i class=class_name(class)></i>{capital(class_meaning(class))}</li> };
+        let entry = |class| view! { <li><i class=class_name(class)></i>{capitalize(class_description(class))}</li> };
         OutcomeClass::ALL.into_iter().filter(is_used).map(entry).collect_view()
     };
     view! { {tables} <ul class="key">{key}</ul> }
 }
 
 /// Fills in how the runs end: short ones at once, and the rest in slices, until the table is replaced.
-fn simulate(runs: Vec<Setup>, found: Found) {
-    let mut classes = Classes::new(runs);
-    let is_more = classes.advance(AT_ONCE);
-    found.set(classes.found().into());
+fn simulate(runs: Vec<Setup>, found: CellOutcomes) {
+    let mut classes = BatchClassifier::new(runs);
+    let is_more = classes.advance(INITIAL_STEP_BUDGET);
+    found.set(classes.results().into());
     if is_more {
-        run_in_slices(Duration::ZERO, classes, Classes::advance, move |classes, _| {
-            if classes.found().len() > found.read_untracked().len() {
-                found.set(classes.found().into());
+        run_in_slices(Duration::ZERO, classes, BatchClassifier::advance, move |classes, _| {
+            if classes.results().len() > found.read_untracked().len() {
+                found.set(classes.results().into());
             }
         });
     }
 }
 
 /// Adds the runs of its cells to `runs`.
-fn table(
+fn render_table(
     services: &'static [ServiceKind],
     params: &Params,
-    check: Option<Policy>,
+    check: Option<StorageCheckKind>,
     shown: RwSignal<Option<Cell>>,
-    found: Found,
+    found: CellOutcomes,
     runs: &mut Vec<Setup>,
 ) -> impl IntoView + use<> {
     let mut field = |cell: Cell| {
         let Cell { service, .. } = cell;
         let (column, storage, run) =
-            (column(params, service), cell.storage(params, check), cell.run(params, check));
-        let word = check_word(storage);
+            (column_params(params, service), cell.storage(params, check), cell.run(params, check));
+        let word = policy_short_name(storage);
         if run.params().storage != storage {
             return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
         }
@@ -163,8 +180,11 @@ fn table(
         runs.push(*run.setup());
         let class = Memo::new(move |_| found.read().get(place).copied().map(class_name));
         let name = move || class.get().unwrap_or("working it out");
-        let with: String =
-            if storage == Policy::Any { word.into() } else { format!("with {word}") };
+        let with: String = if storage == StorageCheckKind::Unchecked {
+            word.into()
+        } else {
+            format!("with {word}")
+        };
         let label = move || format!("{}, {with}: {}", service_name(service), name());
         let link = ["?", &run.print()].concat();
         let press = move |event: web_sys::MouseEvent| {
@@ -173,7 +193,7 @@ fn table(
                 shown.update(|shown| *shown = (*shown != Some(cell)).then_some(cell));
             }
         };
-        let id = [service.word(), cell.scenario.word(), storage.word()].join("-");
+        let id = [service.keyword(), cell.scenario.keyword(), storage.keyword()].join("-");
         let current = move || (shown.get() == Some(cell)).then_some("true");
         view! {
             <td>
@@ -187,13 +207,13 @@ fn table(
     let lines: Vec<_> = rows(params.workload)
         .map(|scenario| {
             let pair = |&service: &ServiceKind| {
-                [false, true].map(|is_checked| field(Cell { service, scenario, is_checked }))
+                [false, true].map(|has_storage_check| field(Cell { service, scenario, has_storage_check }))
             };
             let fields = services.iter().map(pair).collect_view();
             let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
             let run = move || shown.get().filter(is_here).map(|cell| {
                 let run = Signal::stored(cell.run(&params, check).into());
-                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><Live query=run /></figure></td></tr> }
+                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run /></figure></td></tr> }
             });
             view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> {run} }
         })
@@ -202,7 +222,7 @@ fn table(
         view! { <th class="s" colspan="2" scope="colgroup">{service_name(service)}</th> }
     });
     let checks = services.iter().map(|&service| {
-        let with = check_word(second(service, params, check));
+        let with = policy_short_name(second_column_policy(service, params, check));
         view! { <th class="k" scope="col">"no check"</th> <th class="k" scope="col">{with}</th> }
     });
     view! {

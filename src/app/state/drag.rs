@@ -1,32 +1,32 @@
 //! The drag in progress on the timeline.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{Held, TimeAxis};
+use locksim_view::diagram::{HandleDrag, TimeAxis};
 
 /// The owner of the drag state. The time axis is pinned during a drag, so that the target does not
 /// move under the pointer.
 #[derive(Clone, Copy, Default)]
 pub struct DragState {
-    handle: RwSignal<Option<Held>>,
+    handle: RwSignal<Option<HandleDrag>>,
     fault_axis: RwSignal<Option<TimeAxis>>,
 }
 
 impl DragState {
     /// Returns the lease or pause handle being dragged, with its pinned axis.
-    pub fn handle(self) -> Option<Held> {
+    pub fn handle(self) -> Option<HandleDrag> {
         self.handle.get()
     }
 
-    pub fn handle_untracked(self) -> Option<Held> {
+    pub fn handle_untracked(self) -> Option<HandleDrag> {
         self.handle.get_untracked()
     }
 
-    pub fn grab(self, handle: Held) {
+    pub fn grab(self, handle: HandleDrag) {
         self.handle.set(Some(handle));
     }
 
     /// Updates the handle being dragged, if any.
-    pub fn update(self, update: impl FnOnce(&mut Held)) {
+    pub fn update(self, update: impl FnOnce(&mut HandleDrag)) {
         self.handle.update(|handle| handle.as_mut().map_or((), update));
     }
 

@@ -1,23 +1,23 @@
 //! The position in the lesson, and presentation mode. Both are derived from the query.
 
 use leptos::prelude::*;
-use locksim_view::course::Position;
-use locksim_view::diagram::Place;
+use locksim_view::course::LessonPosition;
+use locksim_view::diagram::Placement;
 
 use super::url::UrlState;
 
 /// The owner of the lesson state. Only the main page has a lesson.
 #[derive(Clone, Copy)]
 pub struct LessonState {
-    step: Memo<Option<Position>>,
+    step: Memo<Option<LessonPosition>>,
     is_presenting: Memo<bool>,
 }
 
 impl LessonState {
     pub fn new(url: UrlState) -> LessonState {
-        let is_page = url.place() == Place::Page;
+        let is_page = url.place() == Placement::Page;
         LessonState {
-            step: Memo::new(move |_| Position::of(&url.query()).filter(|_| is_page)),
+            step: Memo::new(move |_| LessonPosition::of(&url.query()).filter(|_| is_page)),
             is_presenting: Memo::new(move |_| {
                 let view = url.query().view;
                 view.present && view.exercise == 0 && is_page
@@ -26,7 +26,7 @@ impl LessonState {
     }
 
     /// Returns the lesson step that has the current run, if any.
-    pub fn step(self) -> Option<Position> {
+    pub fn step(self) -> Option<LessonPosition> {
         self.step.get()
     }
 

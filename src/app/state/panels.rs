@@ -1,7 +1,7 @@
 //! Which panel is open below the timeline.
 
 use leptos::prelude::*;
-use locksim_params::{Inquiry, Query};
+use locksim_params::{AnalysisKind, Query};
 
 /// A panel below the timeline. The variant's name is the `data-id` of its button.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -15,9 +15,9 @@ pub enum Panel {
 impl Panel {
     /// Returns the panel that a query opens initially.
     pub fn opened_by(query: &Query) -> Option<Panel> {
-        match query.view.ask {
-            Some(ask) if ask.inquiry == Inquiry::Search => Some(Panel::Faults),
-            Some(_) | None => query.other().map(|_| Panel::Compare),
+        match query.view.analysis {
+            Some(ask) if ask.kind == AnalysisKind::Search => Some(Panel::Faults),
+            Some(_) | None => query.compared_query().map(|_| Panel::Compare),
         }
     }
 }

@@ -107,9 +107,10 @@ impl PlayerState {
     pub fn play(self, scene: Arc<Scene>, from: f64, until: f64) {
         self.seek(from);
         self.progress.update(|it| (it.is_playing, it.has_played) = (true, true));
-        let until = until.min(scene.story().length);
+        let until = until.min(scene.story().duration_ms);
         if browser::prefers_reduced_motion() {
-            let first = scene.story().beats.iter().rposition(|it| it.start() <= from).unwrap_or(0);
+            let first =
+                scene.story().keyframes.iter().rposition(|it| it.start_ms() <= from).unwrap_or(0);
             self.step_keyframes(scene, first, until, self.generation());
         } else {
             self.animate(until, browser::now(), self.generation());
@@ -143,12 +144,12 @@ impl PlayerState {
         if self.generation.try_get_value() != Some(generation) {
             return;
         }
-        let index = match scene.story().after(index) >= until {
+        let index = match scene.story().keyframe_shown_ms(index) >= until {
             false => index,
             true if self.repeats.get_value() => 0,
             true => return self.show_whole_run(),
         };
-        self.progress.update(|it| it.elapsed = Some(scene.story().after(index)));
+        self.progress.update(|it| it.elapsed = Some(scene.story().keyframe_shown_ms(index)));
         let delay = KEYFRAME_DURATION.div_f64(self.speed.get_value());
         set_timeout(move || self.step_keyframes(scene, index + 1, until, generation), delay);
     }

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use leptos::prelude::*;
 use locksim_params::{Resolved, ResolvedQuery};
-use locksim_view::diagram::{Draft, Place, Runs, Scene};
-use locksim_view::text::sentence;
+use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
+use locksim_view::text::run_summary;
 
 use super::drag::DragState;
 use super::lesson::LessonState;
@@ -21,9 +21,9 @@ use crate::app::tasks::worker::WorkerResource;
 pub struct RunState {
     scene: Memo<Arc<Scene>>,
     is_pending: Memo<bool>,
-    requested: Memo<(Runs, Place)>,
+    requested: Memo<(SceneSpec, Placement)>,
     /// Callbacks that wait for the scene of the given runs.
-    queue: StoredValue<Vec<(Runs, Deferred)>, LocalStorage>,
+    queue: StoredValue<Vec<(SceneSpec, Deferred)>, LocalStorage>,
     attack: RwSignal<Option<Resolved>>,
     follow_ups: WorkerResource<FollowUpRequest>,
 }
@@ -36,13 +36,18 @@ impl RunState {
         let attack = RwSignal::new(None::<Resolved>);
         // A slide enlarges the compact layout of an embedded figure.
         let place =
-            Memo::new(move |_| if lesson.is_presenting() { Place::Embedded } else { url.place() });
+            Memo::new(
+                move |_| if lesson.is_presenting() { Placement::Embedded } else { url.place() },
+            );
         let requested = Memo::new(move |_| {
-            (Runs::of(&attack.get().map_or_else(|| url.query(), ResolvedQuery::from)), place.get())
+            (
+                SceneSpec::of(&attack.get().map_or_else(|| url.query(), ResolvedQuery::from)),
+                place.get(),
+            )
         });
         let quick = memo_by_identity(move |_| {
             let (runs, place) = requested.get();
-            Scene::quick(runs, place).map(Arc::new)
+            Scene::try_quick(runs, place).map(Arc::new)
         });
         let long = long_scene(Memo::new(move |_| quick.read().is_none().then(|| requested.get())));
         let current = move || quick.get().or_else(|| long.get());
@@ -54,7 +59,7 @@ impl RunState {
             |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
         );
         let is_pending = Memo::new(move |_| current().is_none());
-        let queue = StoredValue::new_local(Vec::<(Runs, Deferred)>::new());
+        let queue = StoredValue::new_local(Vec::<(SceneSpec, Deferred)>::new());
         Effect::new(move || {
             let (runs, _) = requested.get();
             queue.write_value().retain(|(awaited, _)| *awaited == runs);
@@ -90,7 +95,7 @@ impl RunState {
 
     /// Describes the run in one sentence, unless it is pending.
     pub fn sentence(self) -> Option<String> {
-        (!self.is_pending()).then(|| sentence(&self.scene().run))
+        (!self.is_pending()).then(|| run_summary(&self.scene().run))
     }
 
     /// Returns the suggested next step and the pause durations that lose data, from a worker.
@@ -116,11 +121,12 @@ impl RunState {
 /// Returns a request if the follow-up is needed, either for the next button or during a drag.
 fn follow_up_request(url: UrlState, is_lesson: bool, is_dragging: bool) -> Option<FollowUpRequest> {
     let query = url.query();
-    let has_button = url.place() != Place::Beside
+    let has_button = url.place() != Placement::Sidebar
         && query.view.exercise == 0
         && !is_lesson
         && !url.is_read_only();
-    ((has_button || is_dragging) && !query.view.is_veiled()).then(|| FollowUpRequest(*query.run()))
+    ((has_button || is_dragging) && !query.view.is_client_view())
+        .then(|| FollowUpRequest(*query.run()))
 }
 
 /// Creates a memo that compares scenes by pointer rather than by content.
@@ -134,16 +140,16 @@ fn memo_by_identity(
 }
 
 /// Returns the scene of runs that exceed the budget, once both the trace and the verdict are ready.
-fn long_scene(request: Memo<Option<(Runs, Place)>>) -> Memo<Option<Arc<Scene>>> {
+fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<Scene>>> {
     let verdicts = WorkerResource::new(Memo::new(move |_| {
         request.get().map(|(runs, _)| VerdictRequest(runs))
     }));
-    let draft = StoredValue::new_local(None::<Draft>);
+    let draft = StoredValue::new_local(None::<PendingScene>);
     let (simulated, finished) = (RwSignal::new(None), RwSignal::new(None));
     Effect::new(move || {
         simulated.set(None);
         finished.set(None);
-        draft.set_value(request.get().map(|(runs, _)| Draft::new(runs)));
+        draft.set_value(request.get().map(|(runs, _)| PendingScene::new(runs)));
         let Some(requested) = request.get() else { return };
         run_in_slices(
             Duration::ZERO,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use locksim_analysis::Run;
 use locksim_model::Time;
-use locksim_view::diagram::{Picture, Place, Playhead, Shown, TimeAxis};
+use locksim_view::diagram::{Diagram, Placement, Playhead, SceneOptions, TimeAxis};
 
 use super::drag::DragState;
 use super::lesson::LessonState;
@@ -19,7 +19,7 @@ const DEFAULT_WIDTH: f64 = 1_080.0;
 
 /// What the timeline currently displays.
 pub struct Frame {
-    pub diagram: Picture,
+    pub diagram: Diagram,
     /// The playback position, or `None` if the whole run is displayed.
     pub playhead: Option<Playhead>,
 }
@@ -45,25 +45,25 @@ impl TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
         let peers = scale_peers(run, lesson);
         let axis = memo_without_eq(move |_| {
-            drag.fault_axis().unwrap_or_else(|| run.scene().axis_with(&peers.get(), width.get()))
+            drag.fault_axis().unwrap_or_else(|| run.scene().shared_axis(&peers.get(), width.get()))
         });
         let frame = memo_without_eq(move |_| {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
             let elapsed = player.progress().elapsed;
             if let (None, Some(question)) = (elapsed, quiz.open_question()) {
-                let diagram = scene.asked(&question, width.get(), &axis);
-                return Frame { diagram, playhead: Some(question.moment.clone()) };
+                let diagram = scene.quiz_diagram(&question, width.get(), &axis);
+                return Frame { diagram, playhead: Some(question.playhead.clone()) };
             }
-            let playhead = elapsed.map(|elapsed| scene.story().moment(elapsed, &axis));
+            let playhead = elapsed.map(|elapsed| scene.story().playhead_at(elapsed, &axis));
             let follow_up = handle.as_ref().and_then(|_| run.follow_ups().recent());
-            let diagram = scene.picture(Shown {
+            let diagram = scene.diagram(SceneOptions {
                 width: width.get(),
                 axis: &axis,
-                moment: playhead.as_ref(),
-                has_handles: scene.place == Place::Page && !panels.is_open(Panel::Faults),
-                held: handle.as_ref(),
-                losses: follow_up.as_ref().map_or(&[], |it| &it.reply.losses),
-                difference: divergence.get(),
+                playhead: playhead.as_ref(),
+                has_handles: scene.placement == Placement::Page && !panels.is_open(Panel::Faults),
+                drag: handle.as_ref(),
+                loss_intervals: follow_up.as_ref().map_or(&[], |it| &it.reply.loss_intervals),
+                diverges_at: divergence.get(),
             });
             Frame { diagram, playhead }
         });
@@ -112,7 +112,7 @@ fn memo_without_eq<T: Send + Sync + 'static>(
 fn scale_peers(run: RunState, lesson: LessonState) -> Memo<Arc<Vec<Run>>> {
     memo_without_eq(move |previous: Option<&Arc<Vec<Run>>>| {
         let scene = run.scene();
-        if let Some(step) = lesson.step().filter(|_| !scene.run.is_veiled) {
+        if let Some(step) = lesson.step().filter(|_| !scene.run.is_client_view) {
             return step.chapter().runs();
         }
         let kept =

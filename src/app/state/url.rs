@@ -3,10 +3,12 @@
 use leptos::prelude::*;
 use locksim_check::query::CheckQuery;
 use locksim_model::Duration;
-use locksim_params::presets::{Pick, Picker};
-use locksim_params::{Chain, Controls, Notice, Params, Query, Resolved, ResolvedQuery, View};
-use locksim_view::diagram::Place;
-use locksim_view::text::why_unavailable;
+use locksim_params::presets::{ChoiceTracker, UserChoice};
+use locksim_params::{
+    Controls, EditSequence, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
+};
+use locksim_view::diagram::Placement;
+use locksim_view::text::unsupported_reason;
 
 use crate::app::browser;
 
@@ -31,7 +33,7 @@ pub struct HistoryPosition {
 /// The owner of the query. Every write goes through [`UrlState::set`].
 #[derive(Clone, Copy)]
 pub struct UrlState {
-    place: Place,
+    place: Placement,
     query: RwSignal<ResolvedQuery>,
     is_client_view: Memo<bool>,
     notices: RwSignal<Vec<String>>,
@@ -40,19 +42,19 @@ pub struct UrlState {
     adjusting: StoredValue<Option<&'static str>>,
     previous_params: StoredValue<Option<Params>>,
     /// Keeps a compared run in sync with edits of the main run.
-    chain: StoredValue<Chain>,
+    chain: StoredValue<EditSequence>,
     /// Remembers which values the user set explicitly, so that presets do not overwrite them.
-    picker: StoredValue<Picker>,
+    picker: StoredValue<ChoiceTracker>,
 }
 
 impl UrlState {
-    pub fn new(query_string: &str, place: Place) -> UrlState {
+    pub fn new(query_string: &str, place: Placement) -> UrlState {
         let (query, notices) = Query::parse(query_string);
         let query = RwSignal::new(query);
         UrlState {
             place,
             query,
-            is_client_view: Memo::new(move |_| query.get().view.is_veiled()),
+            is_client_view: Memo::new(move |_| query.get().view.is_client_view()),
             notices: RwSignal::new(notices.iter().map(ToString::to_string).collect()),
             history: RwSignal::default(),
             adjusting: StoredValue::new(None),
@@ -63,7 +65,7 @@ impl UrlState {
     }
 
     /// Returns where the run is displayed. Only [`Place::Page`] adds entries to the history.
-    pub fn place(self) -> Place {
+    pub fn place(self) -> Placement {
         self.place
     }
 
@@ -94,12 +96,12 @@ impl UrlState {
     /// an embedded figure decides that. Not reactive.
     pub fn offers(self, name: &str) -> bool {
         let controls = self.query_untracked().view.controls;
-        self.place == Place::Page || controls.has(name) && !controls.is_locked(name)
+        self.place == Placement::Page || controls.has(name) && !controls.is_locked(name)
     }
 
     /// Returns whether this is an embedded figure without any controls.
     pub fn is_read_only(self) -> bool {
-        self.query().view.controls == Controls::NONE && self.place == Place::Embedded
+        self.query().view.controls == Controls::NONE && self.place == Placement::Embedded
     }
 
     /// Returns the URL of *Check my lock* for the current settings.
@@ -137,7 +139,7 @@ impl UrlState {
     }
 
     /// Changes display options without adding a history entry.
-    pub fn update_view(self, update: impl FnOnce(&mut View)) {
+    pub fn update_view(self, update: impl FnOnce(&mut ViewOptions)) {
         let before = *self.query_untracked();
         let mut query = before;
         update(&mut query.view);
@@ -167,7 +169,7 @@ impl UrlState {
         if is_new_entry && query.params != before.params {
             self.previous_params.set_value(Some(before.params));
         }
-        query.view.t = Duration::ZERO;
+        query.view.time = Duration::ZERO;
         query.params.library = query.params.library().map(|it| it.id);
         // Notices about earlier parameters may no longer apply.
         if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
@@ -176,7 +178,7 @@ impl UrlState {
         // The storage policy may need a feature that the new service lacks.
         if query.params.service != before.params.service
             && query.params.storage == before.params.storage
-            && let Some(why) = why_unavailable(before.run().params().storage, &query.params)
+            && let Some(why) = unsupported_reason(before.run().params().storage, &query.params)
         {
             self.notices.set(vec![format!("{why} So the storage checks nothing now.")]);
         }
@@ -184,7 +186,7 @@ impl UrlState {
         let query_string = query.print();
         if query_string != before.print() {
             // The history of an embedded figure belongs to its host page.
-            let push = is_new_entry && self.place == Place::Page;
+            let push = is_new_entry && self.place == Placement::Page;
             browser::set_query_string(&query_string, push);
             self.sync_history(push);
         }
@@ -195,24 +197,27 @@ impl UrlState {
     pub fn with_params(self, change: Change, params: Params) -> Query {
         let current = *self.query_untracked();
         let mut query = current;
-        self.chain.update_value(|chain| query = chain.turn(current, params));
+        self.chain.update_value(|chain| query = chain.apply(current, params));
         // A student who tries again withdraws the claim that the exercise is impossible.
         query.view.impossible = false;
         // An edit that would make both runs equal swaps them instead.
-        if change == Change::Step && current.other().is_some() && query.other().is_none() {
-            query.put_beside(current.params);
+        if change == Change::Step
+            && current.compared_query().is_some()
+            && query.compared_query().is_none()
+        {
+            query.set_comparison(current.params);
         }
         query
     }
 
     /// Applies a selection to `params`, along with the preset values that it implies.
-    pub fn apply_pick(self, params: &mut Params, pick: Pick) {
-        self.picker.update_value(|picker| *params = picker.pick(params, pick));
+    pub fn apply_pick(self, params: &mut Params, pick: UserChoice) {
+        self.picker.update_value(|picker| *params = picker.apply(params, pick));
     }
 
     /// Forgets which values the user set explicitly.
     pub fn reset_picker(self) {
-        self.picker.set_value(Picker::default());
+        self.picker.set_value(ChoiceTracker::default());
     }
 
     /// Makes the next adjustment start a new history entry.

@@ -3,7 +3,7 @@
 use locksim_analysis::Run;
 use locksim_check::next_step::FollowUp;
 use locksim_params::{Query, Resolved};
-use locksim_view::diagram::Runs;
+use locksim_view::diagram::SceneSpec;
 use locksim_view::text::Verdict;
 
 use super::worker::Request;
@@ -13,7 +13,7 @@ pub const PENDING_TEXT: &str = "Working out this run …";
 
 /// Requests a verdict that exceeds the main thread's step budget.
 #[derive(Clone, Copy, PartialEq)]
-pub struct VerdictRequest(pub Runs);
+pub struct VerdictRequest(pub SceneSpec);
 
 impl Request for VerdictRequest {
     type Reply = Verdict;
@@ -21,11 +21,11 @@ impl Request for VerdictRequest {
     const DEBOUNCE: u32 = 0;
 
     fn query_string(&self) -> String {
-        self.0.link()
+        self.0.query_string()
     }
 
     fn reply(query_string: &str) -> Verdict {
-        Runs::of(&Query::parse(query_string).0).verdict()
+        SceneSpec::of(&Query::parse(query_string).0).verdict()
     }
 }
 

@@ -8,10 +8,10 @@ use leptos::prelude::*;
 use crate::app::browser::now;
 
 /// The duration of a slice in milliseconds: half a frame, so that rendering keeps up.
-const SLICE: f64 = 8.0;
+const SLICE_MS: f64 = 8.0;
 
 /// The number of simulation steps between two reads of the clock. They take well under 1 ms.
-const STEPS: u64 = 250;
+const STEPS_PER_CLOCK_READ: u64 = 250;
 
 /// Runs one slice, and returns whether work remains.
 type Slice = StoredValue<Box<dyn FnMut() -> bool>, LocalStorage>;
@@ -28,10 +28,10 @@ pub fn run_in_slices<T: 'static>(
     report: impl Fn(&T, bool) + 'static,
 ) {
     let slice = move || {
-        let deadline = now() + SLICE;
+        let deadline = now() + SLICE_MS;
         let mut has_more = true;
         while has_more && now() <= deadline {
-            has_more = advance(&mut task, STEPS);
+            has_more = advance(&mut task, STEPS_PER_CLOCK_READ);
         }
         report(&task, !has_more);
         has_more

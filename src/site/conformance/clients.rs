@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use locksim_conformance::clients::{Case, Milestone, Prediction, SEEDS, Timeline, tolerance};
+use locksim_conformance::clients::{Case, Milestone, Prediction, SEED_COUNT, Timeline, tolerance};
 use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::Resolved;
-use locksim_params::library::Library;
+use locksim_params::library::LibrarySpec;
 use locksim_view::text::service_name;
 
-use super::{range, seconds};
+use super::{format_range, format_seconds};
 
 /// A section of the page about real servers.
 #[derive(Template)]
@@ -25,7 +25,7 @@ struct ComparedCase<'a> {
 }
 
 /// The services that have runs.
-pub fn services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
+pub fn tested_services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
     cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.resolved().setup().service.kind())
 }
 
@@ -46,7 +46,7 @@ impl<'a> ClientRuns<'a> {
         self.cases
             .iter()
             .flat_map(|it| &it.case.runs)
-            .map(|run| run.stall)
+            .map(|run| run.max_stall_ms)
             .max()
             .unwrap_or_default()
     }
@@ -57,9 +57,9 @@ fn by_group<'a, 'b>(cases: &'b [ComparedCase<'a>]) -> impl Iterator<Item = &'b [
 }
 
 /// How many runs agree with the model, and how many there are.
-fn score(cases: &[ComparedCase]) -> (usize, usize) {
+fn agreement_counts(cases: &[ComparedCase]) -> (usize, usize) {
     (
-        cases.iter().map(ComparedCase::agreeing).sum(),
+        cases.iter().map(ComparedCase::agreeing_runs).sum(),
         cases.iter().map(|it| it.case.runs.len()).sum(),
     )
 }
@@ -75,40 +75,42 @@ impl ComparedCase<'_> {
     fn messages(&self) -> BTreeSet<&str> {
         // The first run with a message stands for all. The rest of its line varies.
         let all = self.run.params().library().into_iter().flat_map(|library| library.messages);
-        all.filter_map(|message| self.case.line_with(message)).collect()
+        all.filter_map(|message| self.case.find_log_line(message)).collect()
     }
 
-    fn agreeing(&self) -> usize {
+    fn agreeing_runs(&self) -> usize {
         self.case.runs.iter().filter(|run| self.model.agrees_with(run)).count()
     }
 
-    fn real(&self) -> impl Iterator<Item = &Timeline> {
+    fn real_timelines(&self) -> impl Iterator<Item = &Timeline> {
         self.case.runs.iter().flat_map(|run| &run.timeline)
     }
 
-    fn programs(&self) -> BTreeSet<String> {
+    fn version_lines(&self) -> BTreeSet<String> {
         self.case
             .runs
             .iter()
             .map(|run| {
                 let hash =
                     run.hash.as_ref().map(|it| format!(", program {it}")).unwrap_or_default();
-                format!("{}{hash}, on {}", run.programs, run.date)
+                format!("{}{hash}, on {}", run.versions, run.date)
             })
             .collect()
     }
 
     /// All that happens in some run, of the model or real.
     fn milestones(&self) -> BTreeSet<Milestone> {
-        self.model.milestones(self.real())
+        self.model.milestones(self.real_timelines())
     }
 
     fn model_times(&self, milestone: Milestone) -> String {
-        self.model.times(milestone, range)
+        self.model.describe_times(milestone, format_range)
     }
 
     fn real_times(&self, milestone: Milestone) -> String {
-        let times = self.real().map(|it| it.time(milestone).map_or("no".into(), seconds));
+        let times = self
+            .real_timelines()
+            .map(|it| it.time_of(milestone).map_or("no".into(), format_seconds));
         times.collect::<Vec<_>>().join(", ")
     }
 }

@@ -4,9 +4,9 @@
 export interface Keys {
 {%- for key in locksim_params::KEYS %}
   /** {{ key.help }} */
-  {{ key.name }}?: {% if let Kind::Choice(words) = key.kind -%}
+  {{ key.name }}?: {% if let ValueKind::Choice(words) = key.kind -%}
   "{{ words.join("\" | \"") }}"
-  {%- else if let Kind::Switch = key.kind -%}
+  {%- else if let ValueKind::Switch = key.kind -%}
   boolean | "on" | "off"
   {%- else -%}
   string | number
@@ -15,7 +15,7 @@ export interface Keys {
   /** A second run, shown below this one. */
   compare?: string;
 {%- for attribute in ATTRIBUTES %}
-  /** {{ attribute.meaning }} */
+  /** {{ attribute.description }} */
   {{ attribute.name }}?: string | number;
 {%- endfor %}
 }

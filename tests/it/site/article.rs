@@ -1,10 +1,10 @@
 //! The HTML that is there before the program runs, and what it says about runs.
 
-use locksim_analysis::table::{cell, cells, column};
-use locksim_model::{Outcome, OutcomeClass, Policy};
+use locksim_analysis::table::{cell_run, cells, column_params};
+use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
 use locksim_params::{Params, Query};
 use locksim_view::course::CHAPTERS;
-use locksim_view::text::stored_name;
+use locksim_view::text::stored_value_name;
 
 use super::{generated, links};
 
@@ -68,12 +68,12 @@ const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
 #[test]
 fn every_run_that_the_article_links_to_ends_as_it_says() {
     // The links of the cases are tested with the incidents.
-    for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section)) {
+    for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section_html)) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
         let outcome = Outcome::of(*Query::parse(query).0.run().setup());
         assert_eq!(
-            (stored_name(outcome.stored).as_str(), outcome.class()),
+            (stored_value_name(outcome.stored).as_str(), outcome.class()),
             (*stored, *class),
             "{link}"
         );
@@ -96,12 +96,22 @@ fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
 fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_none_loses_data() {
     for (service, scenario) in cells() {
         let of = |storage| {
-            let query = cell(&column(&Params::default(), service), service, scenario, storage);
+            let query =
+                cell_run(&column_params(&Params::default(), service), service, scenario, storage);
             Outcome::of(*query.setup()).class()
         };
-        assert_ne!(of(Policy::Conditional), OutcomeClass::Corrupted, "{service:?}, {scenario:?}");
+        assert_ne!(
+            of(StorageCheckKind::Conditional),
+            OutcomeClass::Corrupted,
+            "{service:?}, {scenario:?}"
+        );
         let is_lost = |(other, scenario)| {
-            let query = cell(&column(&Params::default(), other), other, scenario, Policy::Any);
+            let query = cell_run(
+                &column_params(&Params::default(), other),
+                other,
+                scenario,
+                StorageCheckKind::Unchecked,
+            );
             other == service && Outcome::of(*query.setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(is_lost), "{service:?} never loses data");

@@ -1,8 +1,8 @@
 //! What the site says about the runs on real servers.
 
-use lock_simulator::site::{conformance, tried};
+use lock_simulator::site::{conformance_page, conformance_summary};
 use locksim_conformance::clients::Case;
-use locksim_conformance::{Difference, LengthResult, Results, RunResult};
+use locksim_conformance::{Difference, DurationResult, MatrixResults, RunResult};
 use locksim_params::Query;
 
 use super::{links, root};
@@ -12,27 +12,28 @@ fn cases() -> Vec<Case> {
     serde_json::from_str(record).expect("the record is valid")
 }
 
-fn page(results: &Results) -> String {
-    conformance(results, &[])
+fn page(results: &MatrixResults) -> String {
+    conformance_page(results, &[])
 }
 
-fn recorded() -> Results {
+fn recorded() -> MatrixResults {
     let text =
         std::fs::read(root().join("crates/conformance/results.json")).expect("there are results");
     serde_json::from_slice(&text).expect("they can be read")
 }
 
 /// Every cell, with three runs that agree.
-fn whole() -> Results {
-    let mut results = Results { earlier: Vec::new(), points: Vec::new(), ..recorded() };
+fn whole() -> MatrixResults {
+    let mut results =
+        MatrixResults { earlier_attempts: Vec::new(), claims: Vec::new(), ..recorded() };
     for cell in &mut results.cells {
-        (cell.runs, cell.lengths) = (vec![RunResult::default(); 3], Vec::new());
+        (cell.runs, cell.durations) = (vec![RunResult::default(); 3], Vec::new());
     }
     results
 }
 
 fn difference() -> Difference {
-    Difference { what: "the stored value".into(), model: "from B".into(), real: "from A".into() }
+    Difference { label: "the stored value".into(), model: "from B".into(), real: "from A".into() }
 }
 
 #[test]
@@ -41,7 +42,7 @@ fn every_attempt_is_published_and_explains_its_differences() {
     let page = page(&results);
     for attempt in results.attempts() {
         assert!(
-            attempt.complaints.is_empty() || !attempt.explanation.is_empty(),
+            attempt.mismatches.is_empty() || !attempt.explanation.is_empty(),
             "{}",
             attempt.date
         );
@@ -90,9 +91,9 @@ fn a_cell_that_does_not_agree_is_named_with_what_differs() {
 #[test]
 fn a_point_is_told_with_what_was_measured_and_named_again_if_it_does_not_agree() {
     for (agreed, times) in [(true, 1), (false, 2)] {
-        let mut point = recorded().points.remove(0);
+        let mut point = recorded().claims.remove(0);
         (point.agreed, point.measured) = (agreed, "It stayed.".into());
-        let page = page(&Results { points: vec![point], ..whole() });
+        let page = page(&MatrixResults { claims: vec![point], ..whole() });
         assert_eq!(page.matches("It stayed.").count(), times);
     }
 }
@@ -101,10 +102,16 @@ fn a_point_is_told_with_what_was_measured_and_named_again_if_it_does_not_agree()
 fn lengths_of_runs_that_differ_in_the_storage_only_are_told_together() {
     let mut results = whole();
     results.cells.retain(|it| ["latency=5", "storage=fencing&latency=5"].contains(&&*it.query));
-    for (cell, most) in results.cells.iter_mut().zip([5_230, 6_250]) {
-        let what = "A holds the lock".into();
-        cell.lengths =
-            vec![LengthResult { what, model: 5_495, least: 5_020, most, from: 4_745, to: 6_245 }];
+    for (cell, max) in results.cells.iter_mut().zip([5_230, 6_250]) {
+        let label = "A holds the lock".into();
+        cell.durations = vec![DurationResult {
+            label,
+            model: 5_495,
+            min: 5_020,
+            max,
+            min_allowed: 4_745,
+            max_allowed: 6_245,
+        }];
     }
     let page = page(&results);
     assert_eq!(page.matches("A holds the lock</th><td>5.50</td>").count(), 1);
@@ -125,22 +132,22 @@ fn text_stays_text() {
 #[test]
 fn the_table_claims_agreement_only_for_the_runs_that_agree() {
     let mut results = whole();
-    assert!(tried(&results, &[]).contains("216 of 216 runs"));
+    assert!(conformance_summary(&results, &[]).contains("216 of 216 runs"));
     results.cells[0].runs[0].outcome.push(difference());
-    assert!(tried(&results, &[]).contains("215 of 216 runs"));
-    assert!(tried(&results, &[]).contains("We did not run Chubby."));
+    assert!(conformance_summary(&results, &[]).contains("215 of 216 runs"));
+    assert!(conformance_summary(&results, &[]).contains("We did not run Chubby."));
 }
 
 #[test]
 fn a_run_with_other_settings_than_those_of_the_page_confirms_nothing() {
     let mut results = whole();
     results.cells.retain(|cell| cell.lease == "2");
-    assert!(tried(&results, &[]).contains(" 0 of 0 runs"));
+    assert!(conformance_summary(&results, &[]).contains(" 0 of 0 runs"));
 }
 
 #[test]
 fn every_element_of_the_page_is_closed() {
-    let page = conformance(&whole(), &cases()[..1]);
+    let page = conformance_page(&whole(), &cases()[..1]);
     let mut open: Vec<&str> = Vec::new();
     for tag in page.split('<').skip(2) {
         let (tag, _) = tag.split_once('>').expect("a tag ends");
@@ -156,20 +163,20 @@ fn every_element_of_the_page_is_closed() {
 
 #[test]
 fn the_table_says_which_services_had_only_selected_cases() {
-    let text = tried(&whole(), &cases());
+    let text = conformance_summary(&whole(), &cases());
     let partly = "For Kubernetes, PostgreSQL, ShedLock and Consul, we ran only";
     assert!(text.contains(partly), "{text}");
     assert_eq!(text.matches("We did not run").count(), 1);
-    assert!(tried(&whole(), &[]).contains("We did not run Consul."));
+    assert!(conformance_summary(&whole(), &[]).contains("We did not run Consul."));
 }
 
 #[test]
 fn a_run_that_failed_is_published_with_its_versions_and_the_explanation() {
     let mut case = cases().remove(0);
     case.runs.truncate(2);
-    (case.runs[0].timeline, case.runs[0].programs) = (Err("no port".into()), "kube 0.1".into());
+    (case.runs[0].timeline, case.runs[0].versions) = (Err("no port".into()), "kube 0.1".into());
     case.explanation = Some("It was taken.".into());
-    let page = conformance(&whole(), &[case]);
+    let page = conformance_page(&whole(), &[case]);
     for part in ["1 of 2 runs agree", "✗", "A run failed: no port", "kube 0.1", "It was taken."] {
         assert!(page.contains(part), "{part}");
     }

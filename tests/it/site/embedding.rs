@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use lock_simulator::site::{ATTRIBUTES, EVENTS, guide};
 use locksim_params::KEYS;
 use locksim_params::schema::COMPARE;
-use locksim_view::diagram::embed::height;
+use locksim_view::diagram::embed::figure_height;
 
 const REFERENCE: [&str; 2] =
     [include_str!("../../../docs/links.md"), include_str!("../../../docs/embedding.md")];
@@ -60,12 +60,12 @@ fn figure_element_and_guide_speak_of_the_same_events() {
 fn a_usual_run_is_420_px_high_unless_five_servers_need_lanes_or_its_sentence_another_line() {
     for (name, preset) in lock_simulator::site::presets() {
         let has_lanes = ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
-        let has_line = !locksim_view::text::circumstances(preset.run()).is_empty();
+        let has_line = !locksim_view::text::describe_non_defaults(preset.run()).is_empty();
         let wanted = match (has_lanes, has_line) {
             (true, _) => 500..=500,
             (false, true) => 440..=450,
             (false, false) => 420..=420,
         };
-        assert!(wanted.contains(&height(&preset)), "{name}: {}", height(&preset));
+        assert!(wanted.contains(&figure_height(&preset)), "{name}: {}", figure_height(&preset));
     }
 }

@@ -36,12 +36,12 @@ fn assert_fresh(files: Vec<(String, String)>) {
 
 #[test]
 fn every_file_that_the_program_makes_is_up_to_date() {
-    assert_fresh(site::files(root()).expect("the files can be made"));
+    assert_fresh(site::generated_files(root()).expect("the files can be made"));
 }
 
 #[test]
 fn the_tables_and_snippets_in_the_documents_are_up_to_date() {
-    assert_fresh(site::documents(root()).expect("the documents have their marks"));
+    assert_fresh(site::updated_documents(root()).expect("the documents have their marks"));
 }
 
 #[test]

@@ -4,7 +4,7 @@ use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 use locksim_analysis::Run;
 use locksim_check::query::CheckQuery;
 use locksim_model::{Outcome, OutcomeClass};
-use locksim_params::library::{Library, SymptomId};
+use locksim_params::library::{LibrarySpec, SymptomId};
 use locksim_params::{Keyword, Query};
 use locksim_view::diagram::Scene;
 use locksim_view::text::log_text;
@@ -18,14 +18,14 @@ fn incident(label: &str) -> &'static Incident {
 }
 
 fn queries() -> impl Iterator<Item = &'static str> {
-    INCIDENTS.iter().flat_map(|incident| [incident.happened, incident.remedied])
+    INCIDENTS.iter().flat_map(|incident| [incident.query, incident.remedy_query])
 }
 
 #[test]
 fn there_are_at_least_twelve_incidents_and_no_two_are_the_same() {
     assert!(INCIDENTS.len() >= 12);
     let parts: [fn(&Incident) -> &str; 3] =
-        [|one| one.title, |one| one.reference.url, |one| one.happened];
+        [|one| one.title, |one| one.reference.url, |one| one.query];
     for part in parts {
         let mut all: Vec<&str> = INCIDENTS.iter().map(part).collect();
         all.sort_unstable();
@@ -45,15 +45,15 @@ fn every_query_is_in_order_and_written_in_the_shortest_way() {
 
 #[test]
 fn data_is_lost_in_what_happened() {
-    for Incident { title, happened, .. } in INCIDENTS {
-        assert_eq!(outcome(happened).class(), OutcomeClass::Corrupted, "{title}");
+    for Incident { title, query, .. } in INCIDENTS {
+        assert_eq!(outcome(query).class(), OutcomeClass::Corrupted, "{title}");
     }
 }
 
 #[test]
 fn every_run_ends_better_with_the_remedy() {
-    for Incident { title, happened, remedied, .. } in INCIDENTS {
-        let [before, after] = [happened, remedied].map(|query| outcome(query).class());
+    for Incident { title, query: happened, remedy_query, .. } in INCIDENTS {
+        let [before, after] = [happened, remedy_query].map(|query| outcome(query).class());
         assert!(after > before, "{title}: {after:?} after {before:?}");
     }
 }
@@ -79,8 +79,8 @@ fn every_incident_names_a_report_with_its_address_and_year() {
 
 #[test]
 fn every_incident_can_be_read_in_half_a_minute() {
-    for Incident { title, story, remedy, .. } in INCIDENTS {
-        let words = story.split_whitespace().count() + remedy.split_whitespace().count();
+    for Incident { title, description, remedy, .. } in INCIDENTS {
+        let words = description.split_whitespace().count() + remedy.split_whitespace().count();
         assert!((45..=70).contains(&words), "{title} has {words} words");
     }
 }
@@ -99,7 +99,7 @@ fn every_run_has_the_lengths_of_its_report() {
         ("consul#9788", "lease=15 lockdelay=15 pause=120"),
         ("etcd#9921", "work=20"),
     ] {
-        for query in [incident(label).happened, incident(label).remedied] {
+        for query in [incident(label).query, incident(label).remedy_query] {
             for length in lengths.split(' ') {
                 assert!(query.split('&').any(|setting| setting == length), "{label}: {length}");
             }
@@ -154,7 +154,7 @@ fn the_runs_show_what_the_stories_tell() {
             "B’s library reports its session as lost. B stops waiting",
         ),
     ] {
-        let Incident { happened: before, remedied: after, .. } = incident(label);
+        let Incident { query: before, remedy_query: after, .. } = incident(label);
         let log = |query| log_text(&Run::of(Query::parse(query).0.run()));
         for part in happened {
             assert!(log(before).contains(part), "{label}: {part}");
@@ -165,10 +165,10 @@ fn the_runs_show_what_the_stories_tell() {
 
 #[test]
 fn two_clients_may_rely_on_the_lock_only_where_a_story_blames_the_service_or_a_release() {
-    for Incident { reference, happened, .. } in INCIDENTS {
+    for Incident { reference, query, .. } in INCIDENTS {
         let told = ["laravel#26213", "redlock-rb#36", "redbeat#163", "redis#416"];
         let blamed = told.contains(&reference.label);
-        assert_eq!(!outcome(happened).lease_overlap.is_zero(), blamed, "{}", reference.label);
+        assert_eq!(!outcome(query).lease_overlap.is_zero(), blamed, "{}", reference.label);
     }
 }
 
@@ -213,27 +213,31 @@ fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
 fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
     assert!(SYMPTOMS.iter().map(|it| it.id).eq(SymptomId::ALL.iter().copied()));
     for symptom in SYMPTOMS {
-        assert!(outcome(symptom.run).class() < OutcomeClass::Protected, "{}", symptom.run);
-        let (fix, (check, notices)) = (symptom.fix(), CheckQuery::parse(symptom.check));
-        assert_eq!(notices, [], "{}", symptom.check);
-        assert_eq!(check.lock, CheckQuery::of_run(Query::parse(symptom.run).0.run()).lock);
-        assert_eq!(fix.warning.is_some(), symptom.risk.is_some(), "{}", symptom.check);
-        assert!(fix.run.is_some() || fix.warning.is_some(), "{}", symptom.check);
-        for fixed in fix.run.iter() {
+        assert!(
+            outcome(symptom.run_query).class() < OutcomeClass::Protected,
+            "{}",
+            symptom.run_query
+        );
+        let (fix, (check, notices)) = (symptom.fix(), CheckQuery::parse(symptom.check_query));
+        assert_eq!(notices, [], "{}", symptom.check_query);
+        assert_eq!(check.lock, CheckQuery::of_run(Query::parse(symptom.run_query).0.run()).lock);
+        assert_eq!(fix.warning.is_some(), symptom.risk.is_some(), "{}", symptom.check_query);
+        assert!(fix.run_query.is_some() || fix.warning.is_some(), "{}", symptom.check_query);
+        for fixed in fix.run_query.iter() {
             let after = outcome(fixed);
             // No setting brings back the period in which a job was killed.
-            let is_one_crash = after.missed == 1 && outcome(symptom.run).missed > 100;
+            let is_one_crash = after.missed == 1 && outcome(symptom.run_query).missed > 100;
             assert!(after.class() >= OutcomeClass::Protected || is_one_crash, "{fixed}");
         }
-        assert!(symptom.incidents.len() + symptom.reports.len() > 0, "{}", symptom.check);
+        assert!(symptom.incidents.len() + symptom.reports.len() > 0, "{}", symptom.check_query);
     }
 }
 
 #[test]
 fn each_message_of_a_library_stands_under_its_symptom_with_a_real_run_that_caused_it() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
-    for message in Library::all().flat_map(|library| library.messages) {
-        let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.word()));
+    for message in LibrarySpec::all().flat_map(|library| library.messages) {
+        let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.keyword()));
         let shown = format!("<samp>{}</samp>", message.text);
         let (_, after) = symptom.and_then(|it| it.split_once(&shown)).expect(message.text);
         let causes = after.split("</p>").next().unwrap_or_default();

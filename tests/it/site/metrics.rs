@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use lock_simulator::site::presets;
-use locksim_view::diagram::{Scene, Shape, width};
+use locksim_view::diagram::{Scene, Shape, text_width};
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{Options, Tree};
 
@@ -17,10 +17,11 @@ fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
         font_family: "DejaVu Sans".into(),
         ..Options::default()
     };
-    let shapes = presets().into_values().flat_map(|it| Scene::new(*it.run()).still(1_080.0).shapes);
+    let shapes =
+        presets().into_values().flat_map(|it| Scene::new(*it.run()).static_diagram(1_080.0).shapes);
     let labels: std::collections::BTreeSet<_> = shapes
         .filter_map(|shape| match shape {
-            Shape::Text(text) => Some((text.words, text.size, text.is_bold)),
+            Shape::Text(text) => Some((text.content, text.size, text.is_bold)),
             _ => None,
         })
         .collect();
@@ -32,7 +33,7 @@ fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
         );
         let real =
             f64::from(Tree::from_str(&svg, &options).expect("SVG").root().bounding_box().width());
-        let assumed = width(&words, size, is_bold);
+        let assumed = text_width(&words, size, is_bold);
         // A pixel on each side does not count as an overlap.
         assert!(real > 0.0 && real <= assumed + 2.0, "{words}: {real} px, not {assumed}");
     }

@@ -19,8 +19,9 @@ fn root() -> &'static Path {
 
 /// A generated file, made anew.
 fn generated(name: &str) -> String {
-    static FILES: LazyLock<Vec<(String, String)>> =
-        LazyLock::new(|| lock_simulator::site::files(root()).expect("the files can be made"));
+    static FILES: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
+        lock_simulator::site::generated_files(root()).expect("the files can be made")
+    });
     FILES.iter().find(|(path, _)| path.ends_with(name)).expect("there is such a file").1.clone()
 }
 

@@ -12,27 +12,36 @@ pub struct FaultTimes {
     /// The faults, and when each of them begins, if it does.
     faults: Vec<(Fault, Option<Time>)>,
     /// The faults that a reader can choose from.
-    pub(super) offered: Vec<Fault>,
+    pub(super) available: Vec<Fault>,
     /// How many faults the run may have.
-    most: usize,
+    max_faults: usize,
 }
 
 impl FaultTimes {
     /// Runs a link and notes when each of its faults begins.
     pub fn of(run: &Resolved) -> FaultTimes {
         let faults = run.setup().faults;
-        let mut look = FaultObserver { begins: vec![None; faults.len()] };
+        let mut look = FaultObserver { start_times: vec![None; faults.len()] };
         let mut world = World::new(*run.setup());
-        while look.begins.contains(&None) && world.step(&mut look) {}
-        let faults = faults.iter().copied().zip(look.begins).collect();
-        FaultTimes { run: *run, faults, offered: all_possible(run), most: FaultList::MOST }
+        while look.start_times.contains(&None) && world.step(&mut look) {}
+        let faults = faults.iter().copied().zip(look.start_times).collect();
+        FaultTimes {
+            run: *run,
+            faults,
+            available: possible_faults(run),
+            max_faults: FaultList::MAX,
+        }
     }
 
     /// The same, but a reader can add only some kinds of faults, up to a number.
     #[must_use]
-    pub fn limited(mut self, most: usize, allows: impl Fn(FaultKind) -> bool) -> FaultTimes {
-        self.offered.retain(|fault| allows(fault.kind));
-        FaultTimes { most, ..self }
+    pub fn with_limits(
+        mut self,
+        max_faults: usize,
+        allows: impl Fn(FaultKind) -> bool,
+    ) -> FaultTimes {
+        self.available.retain(|fault| allows(fault.kind));
+        FaultTimes { max_faults, ..self }
     }
 
     /// Returns the run whose faults these are.
@@ -46,15 +55,17 @@ impl FaultTimes {
     }
 
     /// Its faults, and when each of them begins, if it does.
-    pub fn begun(&self) -> impl Iterator<Item = &(Fault, Option<Time>)> {
+    pub fn faults_with_start_times(&self) -> impl Iterator<Item = &(Fault, Option<Time>)> {
         self.faults.iter()
     }
 
     /// The custom run with one more fault. `None`: the fault is not possible, or there is no room
     /// for it.
-    pub fn with(&self, fault: Fault) -> Option<Resolved> {
+    pub fn with_fault(&self, fault: Fault) -> Option<Resolved> {
         let setup = self.run.setup();
-        let fits = self.faults.len() < self.most && ranges::allow(&fault) && setup.can_have(&fault);
+        let fits = self.faults.len() < self.max_faults
+            && ranges::is_fault_in_range(&fault)
+            && setup.supports_fault(&fault);
         setup.faults.with(fault).filter(|_| fits).map(|faults| self.with_faults(faults))
     }
 
@@ -64,14 +75,14 @@ impl FaultTimes {
     }
 
     /// The custom run without one of the faults.
-    pub fn without(&self, place: usize) -> Resolved {
+    pub fn without_fault(&self, place: usize) -> Resolved {
         self.with_faults(
             self.run.setup().faults.filter_map(|index, fault| (index != place).then_some(fault)),
         )
     }
 
     /// The custom run with one of the faults replaced.
-    pub fn replaced(&self, place: usize, by: Fault) -> Resolved {
+    pub fn with_fault_replaced(&self, place: usize, by: Fault) -> Resolved {
         self.with_faults(
             self.run
                 .setup()
@@ -83,7 +94,7 @@ impl FaultTimes {
 
 /// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
 /// effect.
-fn all_possible(run: &Resolved) -> Vec<Fault> {
+fn possible_faults(run: &Resolved) -> Vec<Fault> {
     let (second, setup) = (Duration::from_secs(1), run.setup());
     let mut faults = Vec::new();
     for &kind in FaultKind::ALL {
@@ -99,7 +110,7 @@ fn all_possible(run: &Resolved) -> Vec<Fault> {
     }
     // Clients come first. A press on a server's lane adds its first fault, which needs no length.
     faults.sort_by_key(|fault| {
-        let victim = fault.target.victim();
+        let victim = fault.target.affected_node();
         (matches!(victim, Node::Server(_)), victim, fault.extent != Extent::Instant)
     });
     faults
@@ -107,14 +118,14 @@ fn all_possible(run: &Resolved) -> Vec<Fault> {
 
 /// Notes when each fault of a run begins.
 struct FaultObserver {
-    begins: Vec<Option<Time>>,
+    start_times: Vec<Option<Time>>,
 }
 
 impl Observer for FaultObserver {
     fn observe(&mut self, _: Event) {}
 
-    fn fault_begins(&mut self, number: usize, at: Time) {
-        if let Some(begins) = self.begins.get_mut(number) {
+    fn on_fault_start(&mut self, number: usize, at: Time) {
+        if let Some(begins) = self.start_times.get_mut(number) {
             *begins = Some(at);
         }
     }

@@ -1,15 +1,15 @@
 //! For how long nobody worked, and why that long. Like all causes, these are found by running again.
 
-use locksim_model::{Budget, ClientId, Duration, Ended, Fault, WhatIf, World};
+use locksim_model::{ClientId, Duration, Fault, LockEndReason, StepBudget, WhatIf, World};
 
-use crate::diagnosis::{Cause, without};
+use crate::diagnosis::{Cause, without_causes};
 use crate::run::{NEVER, Run};
 
 /// The longest time in a run in which a live client wanted to work, and nobody did.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Downtime {
     /// How long it lasted.
-    pub length: Duration,
+    pub duration: Duration,
     /// The faults without each of which it would have been much shorter, or not have begun then.
     pub faults: Vec<Fault>,
     /// The client that had the lock meanwhile.
@@ -19,22 +19,22 @@ pub struct Downtime {
     /// The client that has taken over at its end. `None`: the predecessor has only gone on.
     pub successor: Option<ClientId>,
     /// What ended the holder's lock, if the next one had to wait for that.
-    pub awaited: Option<Ended>,
+    pub awaited_lock_end: Option<LockEndReason>,
     /// The rules without each of which it would have been shorter, in the order in which they act.
-    pub holdups: Vec<Holdup>,
+    pub causes: Vec<DowntimeCause>,
     /// Whether it is longer than a lease, and those rules account for most of it.
-    pub is_mostly_holdups: bool,
+    pub is_mostly_explained: bool,
 }
 
 /// A rule that keeps the next client waiting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Holdup {
+pub enum DowntimeCause {
     /// A client that stops does not release its lock.
     NoRelease,
     /// The lock has a minimum hold.
-    Hold,
+    MinimumHold,
     /// The service keeps a session for twice its lease.
-    Grace,
+    SessionGrace,
     /// Only TCP keepalive notices a silent host.
     Keepalive,
     /// The lock is held back after its holder has failed.
@@ -44,74 +44,81 @@ pub enum Holdup {
 }
 
 /// Each rule, and how to run without it.
-const HOLDUPS: [(Holdup, WhatIf); 6] = [
-    (Holdup::NoRelease, WhatIf::Release),
-    (Holdup::Hold, WhatIf::NoHold),
-    (Holdup::Grace, WhatIf::NoGrace),
-    (Holdup::Keepalive, WhatIf::NoKeepalive),
-    (Holdup::LockDelay, WhatIf::NoLockDelay),
-    (Holdup::Polling, WhatIf::EagerWaiters),
+const CAUSE_COUNTERFACTUALS: [(DowntimeCause, WhatIf); 6] = [
+    (DowntimeCause::NoRelease, WhatIf::ReleaseOnShutdown),
+    (DowntimeCause::MinimumHold, WhatIf::NoMinHold),
+    (DowntimeCause::SessionGrace, WhatIf::NoGracePeriod),
+    (DowntimeCause::Keepalive, WhatIf::NoKeepalive),
+    (DowntimeCause::LockDelay, WhatIf::NoLockDelay),
+    (DowntimeCause::Polling, WhatIf::EagerWaiters),
 ];
 
 /// A rule that costs less than this is not worth a sentence.
-const LEAST_COST: Duration = Duration::from_millis(500);
+const MIN_REPORTED_DELAY: Duration = Duration::from_millis(500);
 
 impl Downtime {
     /// `None` if somebody always worked, or if the end of that time is not in the run. Everything is
     /// about that one time, however many others a run has.
-    pub(super) fn of(run: &Run, budget: &Budget) -> Option<Downtime> {
-        let span = run.longest_idle().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
-        let (setup, length) = (*run.setup(), span.length());
-        let saving =
-            |world: World| length.saturating_sub(world.idle_between(span.from, span.to, budget));
+    pub(super) fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
+        let span =
+            run.longest_idle_interval().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
+        let (setup, duration) = (*run.setup(), span.duration());
+        let saving = |world: World| {
+            duration.saturating_sub(world.downtime_between(span.from, span.to, budget))
+        };
         let turn =
-            run.turns.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
-        let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.why);
+            run.tenures.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
+        let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.end_reason);
         // Without a rule, a lock can also end that has not ended in this run. That is not its cost.
-        let has_acted = |(holdup, _): &(Holdup, WhatIf)| match holdup {
-            Holdup::NoRelease | Holdup::Grace => why == Some(Ended::Expired),
-            Holdup::Keepalive => why == Some(Ended::Disconnected) && run.has_keepalive_timeout(),
-            Holdup::LockDelay => {
-                run.held_back.iter().any(|it| it.to > span.from && it.from < span.to)
+        let has_acted = |(holdup, _): &(DowntimeCause, WhatIf)| match holdup {
+            DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
+                why == Some(LockEndReason::Expired)
             }
-            Holdup::Hold | Holdup::Polling => true,
+            DowntimeCause::Keepalive => {
+                why == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
+            }
+            DowntimeCause::LockDelay => {
+                run.lock_delays.iter().any(|it| it.to > span.from && it.from < span.to)
+            }
+            DowntimeCause::MinimumHold | DowntimeCause::Polling => true,
         };
-        let matters = |saved: Duration| saved * 20 > length && saved >= LEAST_COST;
+        let matters = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
         let is_to_blame = |fault: &Fault| {
-            let world = World::new(*without(&run.resolved, &[Cause::Fault(*fault)]).setup());
-            let onset = span.from + length.min(LEAST_COST);
-            let has_begun_it = world.clone().idle_between(span.from, onset, budget).is_zero();
+            let world = World::new(*without_causes(&run.resolved, &[Cause::Fault(*fault)]).setup());
+            let onset = span.from + duration.min(MIN_REPORTED_DELAY);
+            let has_begun_it = world.clone().downtime_between(span.from, onset, budget).is_zero();
             // Any fault can change what a waiter draws, so a small saving proves nothing.
-            has_begun_it || saving(world) * 4 > length
+            has_begun_it || saving(world) * 4 > duration
         };
-        let cost = |(holdup, what_if): (Holdup, WhatIf)| {
-            let saved = saving(what_if.world(setup)?);
+        let cost = |(holdup, what_if): (DowntimeCause, WhatIf)| {
+            let saved = saving(what_if.build_world(setup)?);
             matters(saved).then_some((holdup, saved))
         };
-        let costs: Vec<(Holdup, Duration)> =
-            HOLDUPS.into_iter().filter(has_acted).filter_map(cost).collect();
+        let costs: Vec<(DowntimeCause, Duration)> =
+            CAUSE_COUNTERFACTUALS.into_iter().filter(has_acted).filter_map(cost).collect();
         // What the polls cost is a matter of luck, so they never head a verdict.
         let total = costs
             .iter()
-            .filter(|(it, _)| *it != Holdup::Polling)
+            .filter(|(it, _)| *it != DowntimeCause::Polling)
             .fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
 
         Some(Downtime {
-            length,
+            duration,
             faults: setup.faults.iter().copied().filter(is_to_blame).collect(),
             holder: turn.map(|turn| turn.client),
             predecessor: run
-                .tries()
-                .filter(|it| it.got.is_some_and(|got| got <= span.from))
-                .max_by_key(|it| it.got)
+                .attempts()
+                .filter(|it| it.acquired_at.is_some_and(|got| got <= span.from))
+                .max_by_key(|it| it.acquired_at)
                 .map(|it| it.id),
             successor: run
-                .tries()
-                .find(|it| it.got.is_some_and(|got| span.from < got && got <= span.to))
+                .attempts()
+                .find(|it| it.acquired_at.is_some_and(|got| span.from < got && got <= span.to))
                 .map(|it| it.id),
-            awaited: why.filter(|_| turn.is_some_and(|it| matters(it.span.to.since(span.from)))),
-            holdups: costs.into_iter().map(|(holdup, _)| holdup).collect(),
-            is_mostly_holdups: length > setup.profile().finite_lease() && total * 2 > length,
+            awaited_lock_end: why
+                .filter(|_| turn.is_some_and(|it| matters(it.span.to.since(span.from)))),
+            causes: costs.into_iter().map(|(holdup, _)| holdup).collect(),
+            is_mostly_explained: duration > setup.profile().finite_lease() && total * 2 > duration,
         })
     }
 }

@@ -1,82 +1,90 @@
 //! Reads the events of a run one after the other.
 
 use locksim_model::{
-    ClientId, Ended, Ending, Event, EventKind, Node, Skip, Span, SpanKind, Time, Trace,
+    ClientId, Event, EventKind, LockEndReason, Node, RunEndReason, SkipReason, Span, SpanKind,
+    Time, Trace,
 };
 use locksim_params::Scenario;
 
 use super::NEVER;
-use super::parts::{
-    ClientAttempt, ClockSet, DelayedMessage, Interval, Partition, ServerKey, ServiceFault,
-    ServiceFaultKind, Turn,
+use super::types::{
+    ClientAttempt, ClockChange, DelayedMessage, Interval, Partition, ServerKey, ServiceFault,
+    ServiceFaultKind, Tenure,
 };
 
 /// The shortest time that a picture shows.
-pub const SHORTEST: Time = Time::from_micros(200_000);
+pub const MIN_DISPLAY_END: Time = Time::from_micros(200_000);
 
 /// What a client did, as far as its own events say so, and what it did when it began again.
-pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
-    let mut client = idle(id, Time::ZERO);
+pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
+    let mut client = new_attempt(id, Time::ZERO);
     let mut tries = Vec::new();
     // A client of etcd renews once when it hears that it has the lock, which is no news.
     let soon = trace.setup.renewal_interval() * 3 / 4;
     for Event { at, kind, .. } in trace.events.iter().filter(|event| event.client() == Some(id)) {
         let at = *at;
         match *kind {
-            EventKind::Asked => {
-                client.asked.get_or_insert(at);
+            EventKind::LockRequested => {
+                client.requested_at.get_or_insert(at);
             }
-            EventKind::Acquired { .. } => client.got = Some(at),
-            EventKind::Extended { .. } if client.got.is_some_and(|got| at.since(got) > soon) => {
+            EventKind::Acquired { .. } => client.acquired_at = Some(at),
+            EventKind::Renewed { .. }
+                if client.acquired_at.is_some_and(|got| at.since(got) > soon) =>
+            {
                 client.renewals.push(at);
             }
-            EventKind::Read { .. } => client.read = Some(at),
-            EventKind::Checked { good: true } => client.checks.push(at),
-            EventKind::PromiseOver if trace.setup.profile().has_lease() => {
-                client.lease_over = Some(at)
+            EventKind::Read { .. } => client.read_at = Some(at),
+            EventKind::LeaseChecked { valid: true } => client.lease_checks.push(at),
+            EventKind::LocalLeaseExpired if trace.setup.profile().has_lease() => {
+                client.lease_expired_at = Some(at)
             }
-            EventKind::LearnedLoss { heeded: true, .. } => client.learned = Some(at),
-            EventKind::Paused { length } => {
-                client.freezes.push(Interval { from: at, to: at + length });
+            EventKind::LossDetected { handled: true, .. } => client.loss_detected_at = Some(at),
+            EventKind::Paused { duration } => {
+                client.pauses.push(Interval { from: at, to: at + duration });
             }
-            EventKind::ClockSet { to, by, .. } => client.clocks.push(ClockSet { at, to, by }),
-            EventKind::WriteSent { .. } => client.sent = Some(at),
-            EventKind::WriteAnswered { .. } => client.answered = Some(at),
-            EventKind::Crashed => (client.crashed, client.over) = (Some(at), at),
-            EventKind::GaveUp { why } => {
-                client.gave_up = Some((at, why));
-                if why.was_waiting() {
-                    client.over = at;
+            EventKind::ClientClockChanged { direction, by, .. } => {
+                client.clock_changes.push(ClockChange { at, direction, by })
+            }
+            EventKind::WriteSent { .. } => client.write_sent_at = Some(at),
+            EventKind::WriteReplyReceived { .. } => client.write_reply_at = Some(at),
+            EventKind::Crashed => (client.crashed_at, client.finished_at) = (Some(at), at),
+            EventKind::Aborted { reason } => {
+                client.aborted = Some((at, reason));
+                if reason.was_waiting() {
+                    client.finished_at = at;
                 }
             }
-            EventKind::Due { period } => {
+            EventKind::JobDue { period } => {
                 if client.period.is_some() {
-                    tries.push(std::mem::replace(&mut client, idle(id, at)));
+                    tries.push(std::mem::replace(&mut client, new_attempt(id, at)));
                 }
                 client.period = Some(period);
             }
-            EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
-                client.skipped = Some(at)
-            }
+            EventKind::JobSkipped {
+                reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+                ..
+            } => client.skipped_at = Some(at),
             EventKind::Hung => client.hangs.push(Interval { from: at, to: NEVER }),
-            EventKind::Recovered => {
+            EventKind::HangEnded => {
                 if let Some(hang) = client.hangs.last_mut() {
                     hang.to = at;
                 }
             }
-            EventKind::Stopped { .. } => (client.stopped, client.over) = (Some(at), at),
-            EventKind::Releasing | EventKind::Lingers { .. } => {
-                client.released.get_or_insert(at);
+            EventKind::ShutDown { .. } => {
+                (client.shut_down_at, client.finished_at) = (Some(at), at)
             }
-            EventKind::ReleaseFailed { is_kept: true } => client.leaked = Some(at),
-            EventKind::Finished => client.over = at,
-            EventKind::StartedOver => tries.push(std::mem::replace(&mut client, idle(id, at))),
-            EventKind::Delayed { route, topic, by } => {
-                client.delays.push(DelayedMessage { at, route, topic, by });
+            EventKind::Releasing | EventKind::ReleaseDeferred { .. } => {
+                client.released_at.get_or_insert(at);
             }
-            EventKind::CutOff { server, length } => {
-                let to = length.map_or(NEVER, |length| at + length);
-                client.cuts.push(Partition { span: Interval { from: at, to }, server });
+            EventKind::ReleaseFailed { keeps_lock: true } => client.leaked_at = Some(at),
+            EventKind::Finished => client.finished_at = at,
+            EventKind::Retrying => tries.push(std::mem::replace(&mut client, new_attempt(id, at))),
+            EventKind::MessageDelayed { route, topic, by: delay } => {
+                client.delayed_messages.push(DelayedMessage { at, route, topic, delay });
+            }
+            EventKind::Partitioned { server, duration } => {
+                let to = duration.map_or(NEVER, |length| at + length);
+                client.partitions.push(Partition { span: Interval { from: at, to }, server });
             }
             _ => {}
         }
@@ -84,68 +92,77 @@ pub fn client(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>
     if tries.is_empty() {
         return (client, tries);
     }
-    let over = client.over;
+    let finished_at = client.finished_at;
     tries.push(client);
-    (ClientAttempt { over, ..tries.remove(0) }, tries)
+    (ClientAttempt { finished_at, ..tries.remove(0) }, tries)
 }
 
 /// A client that has not done anything yet.
-fn idle(id: ClientId, from: Time) -> ClientAttempt {
+fn new_attempt(id: ClientId, started_at: Time) -> ClientAttempt {
     ClientAttempt {
         id,
-        from,
-        asked: None,
-        got: None,
-        read: None,
+        started_at,
+        requested_at: None,
+        acquired_at: None,
+        read_at: None,
         renewals: Vec::new(),
-        checks: Vec::new(),
-        lease_over: None,
-        learned: None,
-        freezes: Vec::new(),
+        lease_checks: Vec::new(),
+        lease_expired_at: None,
+        loss_detected_at: None,
+        pauses: Vec::new(),
         hangs: Vec::new(),
         period: None,
-        skipped: None,
-        stopped: None,
-        released: None,
-        leaked: None,
-        cuts: Vec::new(),
-        delays: Vec::new(),
-        clocks: Vec::new(),
-        sent: None,
-        answered: None,
-        crashed: None,
-        gave_up: None,
-        turn: None,
-        done: NEVER,
-        over: NEVER,
-        lost: None,
+        skipped_at: None,
+        shut_down_at: None,
+        released_at: None,
+        leaked_at: None,
+        partitions: Vec::new(),
+        delayed_messages: Vec::new(),
+        clock_changes: Vec::new(),
+        write_sent_at: None,
+        write_reply_at: None,
+        crashed_at: None,
+        aborted: None,
+        tenure: None,
+        hold_ended_at: NEVER,
+        finished_at: NEVER,
+        lock_lost_at: None,
     }
 }
 
 /// The turns with the lock.
-pub fn turns(trace: &Trace) -> Vec<Turn> {
-    let mut turns: Vec<Turn> = Vec::new();
+pub fn tenures(trace: &Trace) -> Vec<Tenure> {
+    let mut turns: Vec<Tenure> = Vec::new();
     for (event, Event { at, kind, .. }) in trace.events.iter().enumerate() {
         let (client, token) = match *kind {
             EventKind::Granted { client, token } => (client, token),
-            EventKind::Remembered { client } => (client, None),
-            EventKind::Ended { client, why } => {
-                let open = |turn: &&mut Turn| turn.client == client && turn.span.to == NEVER;
+            EventKind::StaleLockRestored { client } => (client, None),
+            EventKind::LockEnded { client, reason } => {
+                let open = |turn: &&mut Tenure| turn.client == client && turn.span.to == NEVER;
                 if let Some(turn) = turns.iter_mut().rev().find(open) {
-                    (turn.span.to, turn.lease_over, turn.why) = (*at, *at, Some(why));
+                    (turn.span.to, turn.lease_expired_at, turn.end_reason) =
+                        (*at, *at, Some(reason));
                 }
                 continue;
             }
             _ => continue,
         };
         let span = Interval { from: *at, to: NEVER };
-        turns.push(Turn { client, token, event, span, lease_over: NEVER, why: None, servers: 0 });
+        turns.push(Tenure {
+            client,
+            token,
+            event,
+            span,
+            lease_expired_at: NEVER,
+            end_reason: None,
+            server_count: 0,
+        });
     }
     turns
 }
 
 /// The keys on the servers.
-pub fn keys(trace: &Trace) -> Vec<ServerKey> {
+pub fn server_keys(trace: &Trace) -> Vec<ServerKey> {
     let key = |span: Span| match span.kind {
         SpanKind::Key(server) => {
             // What lasts to the end of the run goes on after it.
@@ -171,7 +188,9 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
             // Outages that overlap end together.
             EventKind::OutageBegan { .. } if service_faults.iter().any(is_open_outage) => continue,
             EventKind::OutageBegan { .. } => (ServiceFaultKind::Outage, NEVER),
-            EventKind::Ended { why: Ended::Revoked, .. } => (ServiceFaultKind::Revoked, *at),
+            EventKind::LockEnded { reason: LockEndReason::Revoked, .. } => {
+                (ServiceFaultKind::Revoked, *at)
+            }
             EventKind::LeaderElected | EventKind::OutageEnded => {
                 let ends = if *kind == EventKind::OutageEnded {
                     ServiceFaultKind::Outage
@@ -183,11 +202,11 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
                 }
                 continue;
             }
-            EventKind::Promoted { .. } => (ServiceFaultKind::Promoted, *at),
-            EventKind::Jumped { .. } => (ServiceFaultKind::ClockJumped, *at),
-            EventKind::Slewed { rate, .. } => (ServiceFaultKind::ClockSlewed(rate), *at),
-            EventKind::ServerDown { down } => {
-                (ServiceFaultKind::Restarted, down.map_or(NEVER, |down| *at + down))
+            EventKind::ReplicaPromoted { .. } => (ServiceFaultKind::ReplicaPromoted, *at),
+            EventKind::ServerClockJumped { .. } => (ServiceFaultKind::ClockJumped, *at),
+            EventKind::ServerClockSlewed { rate, .. } => (ServiceFaultKind::ClockSlewed(rate), *at),
+            EventKind::ServerDown { downtime } => {
+                (ServiceFaultKind::Restarted, downtime.map_or(NEVER, |down| *at + down))
             }
             _ => continue,
         };
@@ -197,18 +216,18 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
 }
 
 /// When the last thing happens that is worth a look.
-pub fn end(trace: &Trace, scenario: Scenario) -> Time {
-    let counts = |event: &&Event| is_worth_a_look(&event.kind);
+pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
+    let counts = |event: &&Event| extends_timeline(&event.kind);
     let last = trace.events.iter().rfind(counts).map_or(Time::ZERO, |event| event.at);
     // A cut that the scenario is about is shown to its end.
     let shows_cut = scenario == Scenario::Partition;
     let cuts = trace.events.iter().filter_map(|event| match event.kind {
-        EventKind::CutOff { server: None, length: Some(length) } if shows_cut => {
+        EventKind::Partitioned { server: None, duration: Some(length) } if shows_cut => {
             Some(event.at + length)
         }
         _ => None,
     });
-    let end = cuts.chain([last, SHORTEST]).max().unwrap_or(SHORTEST);
+    let end = cuts.chain([last, MIN_DISPLAY_END]).max().unwrap_or(MIN_DISPLAY_END);
     // A lock that stays with an idle holder is shown for longer than a lease.
     let is_stranded = !trace.setup.profile().expires()
         || trace
@@ -216,7 +235,7 @@ pub fn end(trace: &Trace, scenario: Scenario) -> Time {
             .iter()
             .any(|it| matches!(it.kind, EventKind::Hung | EventKind::ReleaseFailed { .. }));
     let is_scheduled = trace.setup.workload.kind().is_scheduled();
-    if trace.outcome.ending == Ending::Deadlock && is_stranded && !is_scheduled {
+    if trace.outcome.ending == RunEndReason::Deadlock && is_stranded && !is_scheduled {
         return end.max(trace.end);
     }
     if trace.outcome.waiting.is_empty() { end } else { end + end.since(Time::ZERO) * 3 / 20 }
@@ -224,23 +243,23 @@ pub fn end(trace: &Trace, scenario: Scenario) -> Time {
 
 /// Whether a picture has to show when an event happens. Clients that ask again and again, and a
 /// service that cleans up, can go on for long after the story is over.
-fn is_worth_a_look(kind: &EventKind) -> bool {
+fn extends_timeline(kind: &EventKind) -> bool {
     !matches!(
         kind,
-        EventKind::Asked
-            | EventKind::Refused { .. }
-            | EventKind::Extended { .. }
-            | EventKind::PromiseOver
-            | EventKind::InDoubt
-            | EventKind::BackInTouch
+        EventKind::LockRequested
+            | EventKind::AcquireFailed { .. }
+            | EventKind::Renewed { .. }
+            | EventKind::LocalLeaseExpired
+            | EventKind::SessionSuspended
+            | EventKind::SessionResumed
             | EventKind::Finished
-            | EventKind::KeepsAsking { .. }
-            | EventKind::WaiterGone { .. }
+            | EventKind::PollingSkipped { .. }
+            | EventKind::WaiterRemoved { .. }
             | EventKind::NothingToRelease { .. }
             | EventKind::KeySet { .. }
-            | EventKind::KeyGone { .. }
+            | EventKind::KeyRemoved { .. }
             | EventKind::ServerUp
-            | EventKind::SteppedDown { .. }
-            | EventKind::Reconnected { .. }
+            | EventKind::SplitBrainEnded { .. }
+            | EventKind::PartitionHealed { .. }
     )
 }

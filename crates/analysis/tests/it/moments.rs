@@ -2,9 +2,9 @@
 
 use std::mem::discriminant;
 
-use locksim_analysis::moment::{Meaning, Moment, TurnMoment, WorkMoment};
-use locksim_analysis::{Run, moments};
-use locksim_model::{Ended, EventKind, FaultKind, ServiceKind};
+use locksim_analysis::annotation::{AnnotatedEvent, Annotation, TenureAnnotation, WorkAnnotation};
+use locksim_analysis::{Run, annotate};
+use locksim_model::{EventKind, FaultKind, LockEndReason, ServiceKind};
 use locksim_params::{Keyword, Query, faults};
 
 fn run(link: &str) -> Run {
@@ -16,7 +16,7 @@ fn runs_with(kind: FaultKind) -> Vec<Run> {
     let link = |service| {
         format!("service={service}&scenario=custom&work=3&faults={}", faults::example(kind))
     };
-    ServiceKind::WORDS.iter().map(|service| run(&link(service))).collect()
+    ServiceKind::KEYWORDS.iter().map(|service| run(&link(service))).collect()
 }
 
 #[test]
@@ -26,7 +26,7 @@ fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
         let told: Vec<_> = runs
             .iter()
             .flat_map(|run| {
-                moments(run).into_iter().map(|it| discriminant(&run.trace.events[it.event].kind))
+                annotate(run).into_iter().map(|it| discriminant(&run.trace.events[it.event].kind))
             })
             .collect();
         for event in runs.iter().flat_map(|run| &run.trace.events) {
@@ -43,15 +43,15 @@ fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
 
 #[test]
 fn each_kind_of_fault_shows_in_the_steps() {
-    let is_fault = |moment: Moment| match moment.meaning {
-        Meaning::Fault(..) | Meaning::Server(..) => true,
-        Meaning::Turn(_, TurnMoment::Ended(end)) => end.why == Ended::Revoked,
-        Meaning::Work(_, WorkMoment::Sent { is_slow, .. }) => is_slow,
+    let is_fault = |moment: AnnotatedEvent| match moment.annotation {
+        Annotation::Fault(..) | Annotation::Server(..) => true,
+        Annotation::Tenure(_, TenureAnnotation::Ended(end)) => end.reason == LockEndReason::Revoked,
+        Annotation::Work(_, WorkAnnotation::WriteSent { is_slow, .. }) => is_slow,
         _ => false,
     };
     for &kind in FaultKind::ALL {
         assert!(
-            runs_with(kind).iter().flat_map(moments).any(is_fault),
+            runs_with(kind).iter().flat_map(annotate).any(is_fault),
             "{kind:?} needs an event in crates/model/src/event.rs, and a moment in crates/analysis/src/moment/fault.rs or server.rs"
         );
     }

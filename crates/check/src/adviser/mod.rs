@@ -1,6 +1,6 @@
 //! Holds a lock against the needs of its owner, and proposes settings.
 //!
-//! Settings *meet* the needs if they pass each [`Need`] at the worst moment. They *have a margin* if they
+//! Settings *meet* the needs if they pass each [`Requirement`] at the worst moment. They *have a margin* if they
 //! also meet 1.5 times the work, freeze, skew and outage. The page of the check, `locksim check`, the page of
 //! symptoms and the button below a run all get their numbers here.
 //!
@@ -15,24 +15,24 @@
 //! ```
 
 mod conflict;
-mod demand;
 mod evidence;
 mod propose;
 mod remedies;
-mod round;
+mod requirement;
+mod rounding;
 mod sizing;
 
-pub use conflict::{Conflict, WayOut};
-use demand::Demand;
-pub use demand::{Finding, Need, gives_up_when_refused};
+pub use conflict::{Conflict, Relaxation};
 pub use evidence::{Evidence, Risk};
 use locksim_model::limits::{has_too_many_renewals, pause_tolerance};
-use locksim_model::{Duration, Policy};
+use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::{KEYS, Params, Resolved, keyword_enum, schema};
 use locksim_view::Resource;
 use propose::{has_margin, propose};
+use requirement::RequiredValues;
+pub use requirement::{Finding, Requirement, loses_lock_when_refused};
 
-use crate::query::{CheckQuery, Setting, settings};
+use crate::query::{CheckQuery, Setting, relevant_settings};
 
 keyword_enum! {
     /// What to do, the mildest first.
@@ -58,15 +58,15 @@ pub struct Advice {
     /// What the answer is about.
     pub reason: Reason,
     /// Each need that counts for this lock.
-    pub needs: Vec<Assessment>,
+    pub assessments: Vec<Assessment>,
     /// Whether the proposed settings have the whole margin.
     pub has_margin: bool,
     /// A run that shows the reason.
-    pub trial: Evidence,
+    pub evidence: Evidence,
     /// The same events with the proposed settings, if those are others and the trial has a URL.
-    pub retrial: Option<Resolved>,
+    pub proposed_run: Option<Resolved>,
     /// Whether a check protects what the lock guards. `None` if that is only work.
-    pub guard: Option<Guard>,
+    pub protection: Option<ProtectionAssessment>,
     /// What can still go wrong with the proposed settings, each with a run that shows it.
     pub risks: Vec<(Risk, Evidence)>,
 }
@@ -75,158 +75,177 @@ pub struct Advice {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reason {
     /// They do not meet a need.
-    Fails(Need),
+    Unmet(Requirement),
     /// They meet all, but no check at the storage protects what they guard.
-    Unguarded,
+    Unprotected,
     /// They meet all, but this one could have more margin.
-    Tight(Need),
+    LowMargin(Requirement),
     /// Nothing is better.
-    Holds,
+    AllMet,
 }
 
 /// One need, with the present and the proposed settings.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Assessment {
     /// Which need it is.
-    pub need: Need,
+    pub requirement: Requirement,
     /// With the present settings.
-    pub now: Finding,
+    pub current: Finding,
     /// With the proposed ones.
     pub proposed: Option<Finding>,
 }
 
 /// Whether one fault can harm what the lock guards. The run of each finding has such a fault.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Guard {
+pub struct ProtectionAssessment {
     /// With the present settings.
-    pub now: Finding,
+    pub current: Finding,
     /// With the proposed ones.
     pub proposed: Option<Finding>,
 }
 
-/// Checks a lock. Missing work counts as none: see [`CheckQuery::lacks_work`].
+/// Checks a lock. Missing work counts as none: see [`CheckQuery::is_work_missing`].
 pub fn advise(query: &CheckQuery) -> Advice {
-    let (now, demand, guarded) = (&query.run(), Demand::of(query), with_check(query));
-    let proposed = propose(&guarded.run(), demand).map(|it| with_run(guarded, it.params()));
+    let (now, demand, guarded) =
+        (&query.run(), RequiredValues::of(query), with_storage_check(query));
+    let proposed =
+        propose(&guarded.run(), demand).map(|it| with_settings_from(guarded, it.params()));
     let changed = proposed.filter(|it| it != query);
-    let row = |&need: &Need| {
-        let finding = demand.measure(need, now);
+    let row = |&requirement: &Requirement| {
+        let finding = demand.measure(requirement, now);
         Assessment {
-            need,
-            now: finding,
+            requirement,
+            current: finding,
             proposed: changed
-                .map(|it| demand.measure(need, &it.run()))
+                .map(|it| demand.measure(requirement, &it.run()))
                 .or(proposed.map(|_| finding)),
         }
     };
-    let needs: Vec<Assessment> =
-        Need::ALL.iter().filter(|it| it.applies_to(now.setup())).map(row).collect();
-    let reason = reason(query, &needs, changed.is_some());
-    let guard = (query.guards() != Resource::Work).then(|| {
-        let now = evidence::guard(query);
-        Guard { now, proposed: changed.as_ref().map(evidence::guard).or(proposed.map(|_| now)) }
-    });
-    let trial = match (reason, guard) {
-        (Reason::Fails(need), _) => evidence::trial(need, now, demand),
-        (Reason::Tight(need), _) => {
-            let more = demand.with_margin();
-            evidence::trial(more.first_unmet(now).unwrap_or(need), now, more)
+    let assessments: Vec<Assessment> =
+        Requirement::ALL.iter().filter(|it| it.applies_to(now.setup())).map(row).collect();
+    let reason = primary_reason(query, &assessments, changed.is_some());
+    let protection = (query.protected_resource() != Resource::Work).then(|| {
+        let current = evidence::measure_protection(query);
+        ProtectionAssessment {
+            current,
+            proposed: changed
+                .as_ref()
+                .map(evidence::measure_protection)
+                .or(proposed.map(|_| current)),
         }
-        (Reason::Unguarded, Some(guard)) => guard
-            .now
+    });
+    let trial = match (reason, protection) {
+        (Reason::Unmet(need), _) => evidence::worst_case_run(need, now, demand),
+        (Reason::LowMargin(need), _) => {
+            let more = demand.with_margin();
+            evidence::worst_case_run(more.first_unmet(now).unwrap_or(need), now, more)
+        }
+        (Reason::Unprotected, Some(guard)) => guard
+            .current
             .witness()
-            .map_or(Evidence::Unlinked(guard.now.limit.witness), Evidence::Linked),
-        (Reason::Unguarded | Reason::Holds, _) => evidence::trial(Need::Freeze, now, demand),
+            .map_or(Evidence::WithoutUrl(guard.current.limit.witness), Evidence::WithUrl),
+        (Reason::Unprotected | Reason::AllMet, _) => {
+            evidence::worst_case_run(Requirement::Pause, now, demand)
+        }
     };
-    let retrial = changed.zip(trial.linked()).map(|(it, trial)| evidence::replayed(trial, &it));
+    let proposed_run =
+        changed.zip(trial.resolved()).map(|(it, trial)| evidence::replay_with_settings(trial, &it));
     Advice {
         query: *query,
         conflict: proposed.is_none().then(|| Conflict::of(query, &guarded)),
         has_margin: proposed.is_some_and(|it| has_margin(&it.run(), demand)),
-        risks: proposed.map(|it| evidence::risks(&it.run(), demand)).unwrap_or_default(),
+        risks: proposed.map(|it| evidence::residual_risks(&it.run(), demand)).unwrap_or_default(),
         proposed,
         reason,
-        needs,
-        trial,
-        retrial,
-        guard,
+        assessments,
+        evidence: trial,
+        proposed_run,
+        protection,
     }
 }
 
 /// A round length with a margin, such as a time limit for some work.
-pub fn ample(length: Duration) -> Duration {
-    round::round_up(demand::with_margin(length))
+pub fn round_up_with_margin(length: Duration) -> Duration {
+    rounding::round_up(requirement::with_margin(length))
 }
 
 /// The run with the settings that the check proposes for it. Its storage stays as it is.
-pub fn settings_for(run: &Resolved) -> Option<Resolved> {
+pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     let query = CheckQuery::of_run(run);
     // If the needs conflict, a longer wait is the way out that still survives what happens in the run.
-    let lock = propose(&query.run(), Demand::of(&query))
-        .or_else(|| Some(conflict::with_longer_wait(&query)?.lock))?;
-    let settings = changes(query.run().params(), lock.params());
+    let lock = propose(&query.run(), RequiredValues::of(&query))
+        .or_else(|| Some(conflict::relax_failover_time(&query)?.lock))?;
+    let settings = changed_settings(query.run().params(), lock.params());
     Some(run.edit(|params| {
         settings.iter().for_each(|setting| params.set(setting.key, setting.value(lock.params())));
     }))
 }
 
 /// The same, with a check at the storage that protects what the lock guards.
-fn with_check(query: &CheckQuery) -> CheckQuery {
+fn with_storage_check(query: &CheckQuery) -> CheckQuery {
     let with = |storage, fence_reads| CheckQuery {
         lock: Params { storage, fence_reads, ..query.lock },
         ..*query
     };
     let own = query.lock;
-    let candidates = match query.guards() {
-        Resource::Effect => [Some(with(Policy::Idempotent, own.fence_reads)), None],
+    let candidates = match query.protected_resource() {
+        Resource::Effect => [Some(with(StorageCheckKind::IdempotencyKey, own.fence_reads)), None],
         // A lock without a lease is a part of its database.
         Resource::Data | Resource::Work if !query.run().setup().profile().has_lease() => {
-            [Some(with(Policy::Transaction, own.fence_reads)), None]
+            [Some(with(StorageCheckKind::Transaction, own.fence_reads)), None]
         }
         Resource::Data | Resource::Work => [
-            (own.storage == Policy::Fencing).then(|| with(Policy::Fencing, true)),
-            Some(with(Policy::Conditional, own.fence_reads)),
+            (own.storage == StorageCheckKind::Fencing)
+                .then(|| with(StorageCheckKind::Fencing, true)),
+            Some(with(StorageCheckKind::Conditional, own.fence_reads)),
         ],
     };
     [*query]
         .into_iter()
         .chain(candidates.into_iter().flatten())
-        .find(CheckQuery::is_guarded)
+        .find(CheckQuery::is_protected)
         .unwrap_or(*query)
 }
 
 /// The check with the settings of a run.
-fn with_run(query: CheckQuery, run: &Params) -> CheckQuery {
+fn with_settings_from(query: CheckQuery, run: &Params) -> CheckQuery {
     let Params { storage, work, .. } = query.lock;
     CheckQuery { lock: Params { storage, work, ..*run }, ..query }
 }
 
-fn reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason {
+fn primary_reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason {
     // What the owner has said comes before our guesses, and before a fault that is not even needed.
     let is_minor = |row: &&Assessment| {
-        let is_guess = row.need.length().is_some_and(|it| query.needs.get(it).is_none());
-        match row.need {
-            Need::Skew => is_guess,
-            Need::Freeze | Need::Outage => is_guess || row.now.limit.duration.is_err(),
-            Need::Rules | Need::Work | Need::Tries | Need::Period | Need::Wait | Need::Cut => false,
+        let is_guess = row.requirement.key().is_some_and(|it| query.requirements.get(it).is_none());
+        match row.requirement {
+            Requirement::Skew => is_guess,
+            Requirement::Pause | Requirement::Outage => {
+                is_guess || row.current.limit.duration.is_err()
+            }
+            Requirement::LibraryRules
+            | Requirement::Work
+            | Requirement::Attempts
+            | Requirement::Period
+            | Requirement::FailoverTime
+            | Requirement::Partition => false,
         }
     };
-    let failing = needs.iter().filter(|it| !it.now.is_met).min_by_key(is_minor);
+    let failing = needs.iter().filter(|it| !it.current.is_met).min_by_key(is_minor);
     match failing {
-        Some(row) => Reason::Fails(row.need),
-        None if !query.is_guarded() => Reason::Unguarded,
-        None if is_changed => {
-            Demand::of(query).tightest(&query.run()).map_or(Reason::Holds, Reason::Tight)
-        }
-        None => Reason::Holds,
+        Some(row) => Reason::Unmet(row.requirement),
+        None if !query.is_protected() => Reason::Unprotected,
+        None if is_changed => RequiredValues::of(query)
+            .first_without_margin(&query.run())
+            .map_or(Reason::AllMet, Reason::LowMargin),
+        None => Reason::AllMet,
     }
 }
 
 /// The settings in which two locks differ, under the names of the second one.
-pub fn changes(from: &Params, to: &Params) -> Vec<Setting> {
-    let settings = settings(to);
+pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
+    let settings = relevant_settings(to);
     let of_lock = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
-    let keys = [&schema::STORAGE, &schema::MARK].into_iter().chain(of_lock);
+    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(of_lock);
     let differs = |it: &Setting| it.value(from) != it.value(to);
     keys.map(|key| Setting::of(key, to)).filter(differs).collect()
 }
@@ -243,7 +262,7 @@ impl Advice {
 
     /// The settings to change. The check at the storage comes first.
     pub fn changes(&self) -> Vec<Setting> {
-        self.proposed.map(|it| changes(&self.query.lock, &it.lock)).unwrap_or_default()
+        self.proposed.map(|it| changed_settings(&self.query.lock, &it.lock)).unwrap_or_default()
     }
 
     /// The lock with the remedies that cost nothing, and the settings that those change. The proposal has them
@@ -251,52 +270,57 @@ impl Advice {
     pub fn free_remedies(&self) -> (Resolved, Vec<Setting>) {
         let lock = self.proposed.unwrap_or(self.query).run();
         let safest = remedies::with_free_remedies(&lock);
-        (safest, changes(lock.params(), safest.params()))
+        (safest, changed_settings(lock.params(), safest.params()))
     }
 
     /// The events of a run, with the proposed settings. `None` if the needs conflict.
     pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
-        self.proposed.map(|it| evidence::replayed(run, &it))
+        self.proposed.map(|it| evidence::replay_with_settings(run, &it))
     }
 
     /// The row of a need, if that counts for this lock.
-    pub fn row(&self, need: Need) -> Option<&Assessment> {
-        self.needs.iter().find(|it| it.need == need)
+    pub fn assessment(&self, need: Requirement) -> Option<&Assessment> {
+        self.assessments.iter().find(|it| it.requirement == need)
     }
 }
 
 /// What one lease achieves.
 #[derive(Clone, Copy, PartialEq, Debug, serde::Serialize, serde::Deserialize)]
-pub struct Tradeoff {
+pub struct LeaseTradeoff {
     /// The lease, in milliseconds.
-    pub lease: u64,
+    pub lease_ms: u64,
     /// The longest freeze that does not cost the lock, in milliseconds.
-    pub freeze: u64,
+    pub pause_tolerance_ms: u64,
     /// The longest wait after a crash, in milliseconds.
-    pub wait: u64,
+    pub failover_time_ms: u64,
 }
 
 /// The limits with other leases, up to twice that of the lock. A deadline keeps its share of the lease.
-pub fn tradeoffs(query: &CheckQuery) -> Vec<Tradeoff> {
-    const POINTS: u64 = 8;
-    let (lock, demand) = (query.run(), Demand::of(query));
+pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
+    const POINT_COUNT: u64 = 8;
+    let (lock, demand) = (query.run(), RequiredValues::of(query));
     let Some(own) = lock.setup().granted_lease().finite() else { return Vec::new() };
     let with = |point| {
-        let scaled = |length: Duration| length * 2 * point / POINTS;
+        let scaled = |length: Duration| length * 2 * point / POINT_COUNT;
         let lock = lock.edit(|it| it.deadline = lock.setup().renewal_deadline().map(scaled));
         sizing::with_lease(&lock, scaled(own).max(Duration::from_secs(1)))
     };
     let point = |lock: Resolved| {
-        Some(Tradeoff {
-            lease: lock.setup().granted_lease().as_millis(),
-            freeze: pause_tolerance(demand.run(&lock).setup())
+        Some(LeaseTradeoff {
+            lease_ms: lock.setup().granted_lease().as_millis(),
+            pause_tolerance_ms: pause_tolerance(demand.base_run(&lock).setup())
                 .duration
                 .unwrap_or_default()
                 .as_millis(),
-            wait: demand.measure(Need::Wait, &lock).limit.duration.ok()?.as_millis(),
+            failover_time_ms: demand
+                .measure(Requirement::FailoverTime, &lock)
+                .limit
+                .duration
+                .ok()?
+                .as_millis(),
         })
     };
-    (1..=POINTS)
+    (1..=POINT_COUNT)
         .map(with)
         .filter(|it| !has_too_many_renewals(it.setup()))
         .filter_map(point)

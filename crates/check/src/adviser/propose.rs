@@ -7,23 +7,26 @@
 use locksim_model::Duration;
 use locksim_params::{Resolved, schema};
 
-use super::demand::{Demand, Need};
-use super::remedies::{ways_to_renew, with_basics, with_quicker_takeover};
-use super::round::{Lengths, SECOND};
-use super::sizing::{Own, has_more_margin, longest_within_wait, shortest_surviving};
-use crate::query::offers;
+use super::remedies::{faster_failover_candidates, renewal_candidates, with_basic_remedies};
+use super::requirement::{RequiredValues, Requirement};
+use super::rounding::{DurationGrid, SECOND};
+use super::sizing::{
+    ResizePolicy, has_more_margin, longest_within_failover_time, shortest_tolerant_settings,
+};
+use crate::query::is_configurable;
 
 /// The settings to use. They are the lock's own if nothing is better. `None`: no settings meet the demand.
-pub fn propose(lock: &Resolved, demand: Demand) -> Option<Resolved> {
+pub fn propose(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
     let mut best = *lock;
     // Each round gains some margin. So the last settings are the answer for themselves too.
     while !has_margin(&best, demand) {
-        let mut ways = ways_to_renew(with_basics(&best, demand));
+        let mut ways = renewal_candidates(with_basic_remedies(&best, demand));
         if let Some(ample) = ways.find_map(|it| shortest_with_margin(&it, demand)) {
             return Some(ample);
         }
         let is_met = demand.is_met_by(&best);
-        let mut candidates = within_wait(best, demand, !is_met).filter(|it| demand.is_met_by(it));
+        let mut candidates = candidates_within_failover_time(best, demand, !is_met)
+            .filter(|it| demand.is_met_by(it));
         match candidates.find(|it| !is_met || has_more_margin(it, &best, demand)) {
             Some(next) => best = next,
             None => return is_met.then_some(best),
@@ -33,50 +36,62 @@ pub fn propose(lock: &Resolved, demand: Demand) -> Option<Resolved> {
 }
 
 /// Whether settings meet a demand, and also half as much again.
-pub fn has_margin(lock: &Resolved, demand: Demand) -> bool {
+pub fn has_margin(lock: &Resolved, demand: RequiredValues) -> bool {
     demand.with_margin().is_met_by(lock) && demand.is_met_by(lock)
 }
 
 /// The lock with the shortest round lengths that have a margin. They are shorter than its own only if the
 /// wait demands that.
-fn shortest_with_margin(lock: &Resolved, demand: Demand) -> Option<Resolved> {
+fn shortest_with_margin(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
     let fit = |own| {
-        shortest_surviving(*lock, demand.with_margin(), Lengths::round, own)
+        shortest_tolerant_settings(*lock, demand.with_margin(), DurationGrid::coarse, own)
             .find(|it| has_margin(it, demand))
     };
-    let can_keep = lock.params().lease.finite().is_some() && demand.is_quick(lock);
-    can_keep.then(|| fit(Own::Kept)).flatten().or_else(|| fit(Own::Ignored))
+    let can_keep = lock.params().lease.finite().is_some() && demand.meets_failover_time(lock);
+    can_keep
+        .then(|| fit(ResizePolicy::GrowOnly))
+        .flatten()
+        .or_else(|| fit(ResizePolicy::AllowShrink))
 }
 
 /// For each way to renew, the settings that survive most within the wait. If `tries_all`, those follow
 /// with remedies that few people want.
-pub fn within_wait(
+pub fn candidates_within_failover_time(
     own: Resolved,
-    demand: Demand,
+    demand: RequiredValues,
     tries_all: bool,
 ) -> impl Iterator<Item = Resolved> {
-    let lock = with_basics(&own, demand);
+    let lock = with_basic_remedies(&own, demand);
     // A leader that goes by its clock can stop at the first trouble. A deadline is more patient.
     let patient = (own.params().abort_on_lease_loss != lock.params().abort_on_lease_loss
-        && offers(lock.params(), &schema::DEADLINE))
+        && is_configurable(lock.params(), &schema::DEADLINE))
     .then(|| lock.edit(|it| (it.abort_on_lease_loss, it.deadline) = (false, Some(SECOND))));
     let others = patient
         .into_iter()
-        .chain(with_quicker_takeover(lock))
+        .chain(faster_failover_candidates(lock))
         .filter(move |_| tries_all)
-        .flat_map(ways_to_renew);
-    ways_to_renew(lock).chain(others).filter_map(move |it| longest_within_wait(&it, demand))
+        .flat_map(renewal_candidates);
+    renewal_candidates(lock)
+        .chain(others)
+        .filter_map(move |it| longest_within_failover_time(&it, demand))
 }
 
 /// The shortest wait after a crash that leaves the whole margin, or else that of any settings for the demand.
-pub fn least_wait(lock: &Resolved, demand: Demand) -> Option<Duration> {
-    let patient = Demand { wait: None, ..demand };
+pub fn min_failover_time(lock: &Resolved, demand: RequiredValues) -> Option<Duration> {
+    let patient = RequiredValues { failover_time: None, ..demand };
     let shortest = |it| {
-        shortest_surviving(it, patient.with_margin(), Lengths::round, Own::Ignored)
-            .find(|it| has_margin(it, patient))
+        shortest_tolerant_settings(
+            it,
+            patient.with_margin(),
+            DurationGrid::coarse,
+            ResizePolicy::AllowShrink,
+        )
+        .find(|it| has_margin(it, patient))
     };
-    let wait = |it| patient.measure(Need::Wait, &it).limit.duration.ok();
-    let least =
-        ways_to_renew(with_basics(lock, patient)).filter_map(shortest).filter_map(wait).min();
+    let wait = |it| patient.measure(Requirement::FailoverTime, &it).limit.duration.ok();
+    let least = renewal_candidates(with_basic_remedies(lock, patient))
+        .filter_map(shortest)
+        .filter_map(wait)
+        .min();
     least.or_else(|| wait(propose(lock, patient)?))
 }

@@ -4,42 +4,42 @@ use locksim_model::{Duration, Setup};
 use locksim_params::library::Unit;
 use locksim_params::{Key, Resolved, schema};
 
-use super::demand::{Demand, Need, is_sound};
-use super::round::{Lengths, SECOND};
-use crate::query::{Setting, offers};
+use super::requirement::{RequiredValues, Requirement, is_valid_config};
+use super::rounding::{DurationGrid, SECOND};
+use crate::query::{Setting, is_configurable};
 
 /// How many lengths get the exact test, after the quick one has passed.
-const EXACT_TRIES: usize = 6;
+const MAX_EXACT_CHECKS: usize = 6;
 
 /// What becomes of the lengths that a lock has now.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Own {
+pub enum ResizePolicy {
     /// They can only grow.
-    Kept,
+    GrowOnly,
     /// They can also shrink.
-    Ignored,
+    AllowShrink,
 }
 
 /// The first few settings that survive a demand by the quick test, the shortest first.
-pub fn shortest_surviving(
+pub fn shortest_tolerant_settings(
     lock: Resolved,
-    demand: Demand,
-    scale: fn(Duration) -> Lengths,
-    own: Own,
+    demand: RequiredValues,
+    scale: fn(Duration) -> DurationGrid,
+    own: ResizePolicy,
 ) -> impl Iterator<Item = Resolved> {
     let lengths = |key: &'static Key, now: Duration| {
-        let least = if own == Own::Kept { now } else { Duration::ZERO };
+        let least = if own == ResizePolicy::GrowOnly { now } else { Duration::ZERO };
         let step = Setting::of(key, lock.params()).step();
-        scale(step).from(least).up_to(longest_useful(lock.setup(), demand))
+        scale(step).starting_at(least).up_to(max_useful_lease(lock.setup(), demand))
     };
     // The deadline comes first, with a lease that is too long to be in its way.
-    let deadline = deadline_of(&lock).and_then(|now| {
+    let deadline = configurable_deadline(&lock).and_then(|now| {
         let passes = |it| {
             let lease = (it + lock.setup().nominal_interval(it)) * 2 + SECOND * 20;
             let ample = with_lease(&with_deadline(&lock, it), lease);
-            ample.params().broken_rule().is_none() && demand.is_survived_by(&ample)
+            ample.params().rule_violation().is_none() && demand.is_tolerated_by(&ample)
         };
-        lengths(&schema::DEADLINE, now).passing(passes).first().copied()
+        lengths(&schema::DEADLINE, now).passing_suffix(passes).first().copied()
     });
     let lock = deadline.map_or(lock, |it| with_deadline(&lock, it));
     let (profile, requested) = (lock.setup().profile(), lock.params().lease);
@@ -50,44 +50,51 @@ pub fn shortest_surviving(
         ),
         // Nothing in the model speaks for a short keepalive, so only the wait may shorten it.
         false => scale(SECOND)
-            .from(profile.keepalive())
-            .up_to(profile.keepalive().max(longest_useful(lock.setup(), demand))),
+            .starting_at(profile.keepalive())
+            .up_to(profile.keepalive().max(max_useful_lease(lock.setup(), demand))),
     };
     // A session that the server cuts short can grow without a change of what the client asks for.
     let with_lease = move |length| {
         let next = with_lease(&lock, length);
-        if own == Own::Kept { next.edit(|it| it.lease = it.lease.max(requested)) } else { next }
+        if own == ResizePolicy::GrowOnly {
+            next.edit(|it| it.lease = it.lease.max(requested))
+        } else {
+            next
+        }
     };
     // A lease that nobody renews would cut the minimum hold short.
     let carries_hold = |it: &Resolved| {
         let workload = it.setup().workload;
         !workload.kind().is_scheduled()
             || it.setup().has_renewals()
-            || workload.hold() <= it.params().lease
+            || workload.min_hold() <= it.params().lease
     };
     let passes = |lease| {
         let it = with_lease(lease);
         carries_hold(&it)
-            && it.params().broken_rule().is_none()
-            && demand.is_survived_by(&it)
-            && is_sound(&it)
+            && it.params().rule_violation().is_none()
+            && demand.is_tolerated_by(&it)
+            && is_valid_config(&it)
     };
-    let found: Vec<Duration> = leases.passing(passes).iter().copied().take(EXACT_TRIES).collect();
-    found.into_iter().map(move |lease| with_tries(&with_lease(lease), demand))
+    let found: Vec<Duration> =
+        leases.passing_suffix(passes).iter().copied().take(MAX_EXACT_CHECKS).collect();
+    found.into_iter().map(move |lease| with_enough_attempts(&with_lease(lease), demand))
 }
 
 /// The lock with the longest lengths that the wait allows.
-pub fn longest_within_wait(lock: &Resolved, demand: Demand) -> Option<Resolved> {
+pub fn longest_within_failover_time(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
     let step = Setting::of(&schema::LEASE, lock.params()).step();
     let has_lease = lock.setup().profile().has_lease();
-    let lengths = if has_lease { Lengths::fine(step) } else { Lengths::round(step) };
-    let lengths = lengths.up_to(longest_useful(lock.setup(), demand));
-    let mut widest =
-        with_lease(lock, lengths.longest(|it| demand.is_quick(&with_lease(lock, it)))?);
-    if deadline_of(lock).is_some() {
+    let lengths = if has_lease { DurationGrid::fine(step) } else { DurationGrid::coarse(step) };
+    let lengths = lengths.up_to(max_useful_lease(lock.setup(), demand));
+    let mut widest = with_lease(
+        lock,
+        lengths.longest_passing(|it| demand.meets_failover_time(&with_lease(lock, it)))?,
+    );
+    if configurable_deadline(lock).is_some() {
         // The search needs one end: it is after the longest deadline, so it passes over those that are too short.
         let is_too_short = |it: &Resolved| {
-            it.params().broken_rule().is_some_and(|it| {
+            it.params().rule_violation().is_some_and(|it| {
                 it.field.key == &schema::DEADLINE
                     && it.value <= it.bound
                     && it.bound < widest.params().lease
@@ -95,47 +102,53 @@ pub fn longest_within_wait(lock: &Resolved, demand: Demand) -> Option<Resolved> 
         };
         let is_allowed = |deadline| {
             let it = with_deadline(&widest, deadline);
-            is_too_short(&it) || is_sound(&it)
+            is_too_short(&it) || is_valid_config(&it)
         };
-        widest = with_deadline(&widest, Lengths::fine(SECOND).longest(is_allowed)?);
+        widest = with_deadline(&widest, DurationGrid::fine(SECOND).longest_passing(is_allowed)?);
     }
-    let widest = with_tries(&widest, demand.with_margin());
+    let widest = with_enough_attempts(&widest, demand.with_margin());
     // A part of those lengths may be of no use.
-    let reached = demand.with_margin().reached_by(&widest, demand);
-    let own = if demand.is_quick(lock) { Own::Kept } else { Own::Ignored };
+    let reached = demand.with_margin().achieved_by(&widest, demand);
+    let own = if demand.meets_failover_time(lock) {
+        ResizePolicy::GrowOnly
+    } else {
+        ResizePolicy::AllowShrink
+    };
     let is_as_good = |it: &Resolved| demand.is_met_by(it) && !has_more_margin(&widest, it, demand);
-    let trimmed =
-        has_lease.then(|| shortest_surviving(*lock, reached, Lengths::fine, own).next()).flatten();
-    Some(trimmed.filter(is_as_good).unwrap_or(widest)).filter(is_sound)
+    let trimmed = has_lease
+        .then(|| shortest_tolerant_settings(*lock, reached, DurationGrid::fine, own).next())
+        .flatten();
+    Some(trimmed.filter(is_as_good).unwrap_or(widest)).filter(is_valid_config)
 }
 
 /// Whether one lock survives more of something, up to the margin, and less of nothing.
-pub fn has_more_margin(one: &Resolved, other: &Resolved, demand: Demand) -> bool {
-    let [one, other] = [one, other].map(|it| demand.with_margin().reached_by(it, demand).lengths());
+pub fn has_more_margin(one: &Resolved, other: &Resolved, demand: RequiredValues) -> bool {
+    let [one, other] =
+        [one, other].map(|it| demand.with_margin().achieved_by(it, demand).durations());
     one != other && one.iter().zip(other).all(|(one, other)| *one >= other)
 }
 
 /// The longest lease that is worth a try. No takeover comes before the end of a lease, and no library needs
 /// more than a few times what it has to survive.
-fn longest_useful(lock: &Setup, demand: Demand) -> Duration {
-    let Demand { work, freeze, outage, .. } = demand.with_margin();
+fn max_useful_lease(lock: &Setup, demand: RequiredValues) -> Duration {
+    let RequiredValues { work, pause, outage, .. } = demand.with_margin();
     let slack = lock.interval.unwrap_or_default()
         + lock.deadline.unwrap_or_default()
-        + lock.longest_trip() * 8;
+        + lock.max_latency() * 8;
     let enough = work * (u64::from(lock.clients.count()) + 1)
-        + (freeze + outage + slack) * 4
-        + lock.workload.hold()
+        + (pause + outage + slack) * 4
+        + lock.workload.min_hold()
         + SECOND * 120;
-    enough.max(lock.profile().finite_lease()).min(demand.wait.unwrap_or(Duration::FOREVER))
+    enough.max(lock.profile().finite_lease()).min(demand.failover_time.unwrap_or(Duration::FOREVER))
 }
 
 /// The deadline for a renewal, if the lock has one that its owner can set.
-fn deadline_of(lock: &Resolved) -> Option<Duration> {
-    lock.setup().renewal_deadline().filter(|_| offers(lock.params(), &schema::DEADLINE))
+fn configurable_deadline(lock: &Resolved) -> Option<Duration> {
+    lock.setup().renewal_deadline().filter(|_| is_configurable(lock.params(), &schema::DEADLINE))
 }
 
 fn with_deadline(lock: &Resolved, deadline: Duration) -> Resolved {
-    if deadline_of(lock) == Some(deadline) {
+    if configurable_deadline(lock) == Some(deadline) {
         *lock
     } else {
         lock.edit(|it| it.deadline = Some(deadline))
@@ -152,7 +165,7 @@ pub fn with_lease(lock: &Resolved, length: Duration) -> Resolved {
     }
     let asked = lock.edit(|it| it.lease = length);
     let (lease, granted) = (asked.params().lease, asked.setup().granted_lease());
-    match granted < lease && offers(asked.params(), &schema::MAX_SESSION) {
+    match granted < lease && is_configurable(asked.params(), &schema::MAX_SESSION) {
         true => asked.edit(|it| it.max_session = Some(lease)),
         false if lease == lock.params().lease => asked,
         false => asked.edit(|it| it.lease = lease.max(granted)),
@@ -160,9 +173,10 @@ pub fn with_lease(lock: &Resolved, length: Duration) -> Resolved {
 }
 
 /// The lock with the fewest round tries that a waiter needs.
-fn with_tries(lock: &Resolved, demand: Demand) -> Resolved {
+fn with_enough_attempts(lock: &Resolved, demand: RequiredValues) -> Resolved {
     let is_enough = |it: &Resolved| {
-        !Need::Tries.applies_to(it.setup()) || demand.measure(Need::Tries, it).is_met
+        !Requirement::Attempts.applies_to(it.setup())
+            || demand.measure(Requirement::Attempts, it).is_met
     };
     let own = lock.params();
     let first_try = own.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);

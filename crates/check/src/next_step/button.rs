@@ -1,113 +1,128 @@
 //! The words on the button below the verdict.
 
-use locksim_model::Policy;
+use locksim_model::StorageCheckKind;
 use locksim_params::{Key, Params, Resolved, schema};
-use locksim_view::text::{happens, list, policy_name, seconds, workload_name};
+use locksim_view::text::{
+    format_duration, join_with_and, policy_name, scenario_clause, workload_name,
+};
 use serde::{Deserialize, Serialize};
 
-use super::{Benefit, Changed, Means, NextStep, Variation};
-use crate::text::{action, length_name};
+use super::{Benefit, ChangedKeys, NextStep, RemedyKind, Variation};
+use crate::text::{describe_change, duration_name};
 
 /// The words on the button for a next step.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Button {
+pub struct ButtonLabel {
     /// The result, or the question.
-    pub says: String,
+    pub title: String,
     /// By what means. It may be empty.
-    pub how: String,
+    pub subtitle: String,
 }
 
-impl Button {
+impl ButtonLabel {
     /// One with these words.
-    pub fn new(says: &str, how: &str) -> Button {
-        Button { says: says.into(), how: how.into() }
+    pub fn new(says: &str, how: &str) -> ButtonLabel {
+        ButtonLabel { title: says.into(), subtitle: how.into() }
     }
 }
 
 /// Words a next step.
-pub fn button(step: &NextStep) -> Button {
+pub fn button_label(step: &NextStep) -> ButtonLabel {
     match step {
-        NextStep::Begin(it, run) => variation(*it, run),
-        NextStep::Remedy(it, how, run) => Button { says: benefit(*it), how: means(*how, run) },
-        NextStep::Grow => Button::new("How long may A freeze?", ""),
+        NextStep::NewRun(it, run) => variation_label(*it, run),
+        NextStep::Remedy(it, how, run) => {
+            ButtonLabel { title: describe_benefit(*it), subtitle: describe_remedy(*how, run) }
+        }
+        NextStep::ExtendFault => ButtonLabel::new("How long may A freeze?", ""),
     }
 }
 
-fn variation(variation: Variation, run: &Resolved) -> Button {
+fn variation_label(variation: Variation, run: &Resolved) -> ButtonLabel {
     let params = run.params();
-    let button = Button::new;
-    let after = format!("after {}", seconds(params.pause));
+    let button = ButtonLabel::new;
+    let after = format!("after {}", format_duration(params.pause));
     match variation {
         Variation::FirstRun => button("Begin again", "with etcd, A freezes"),
         Variation::NextScenario => button(
-            &format!("What if {}?", happens(params.scenario, run)),
+            &format!("What if {}?", scenario_clause(params.scenario, run)),
             &workload_name(params.workload).to_ascii_lowercase(),
         ),
 
-        Variation::WakesInGap => button("What if A is only a little late?", &after),
-        Variation::Etcd => button("And with etcd?", "it remembers the lock"),
-        Variation::Revoked => button("What if A’s session is ended?", "A is not told"),
+        Variation::ResumeInFencingGap => button("What if A is only a little late?", &after),
+        Variation::SwitchToEtcd => button("And with etcd?", "it remembers the lock"),
+        Variation::RevokeSession => button("What if A’s session is ended?", "A is not told"),
 
-        Variation::ComesBack => button("What if A comes back?", ""),
-        Variation::Freezes => button("What if A freezes?", ""),
+        Variation::PauseInsteadOfCrash => button("What if A comes back?", ""),
+        Variation::DefaultPause => button("What if A freezes?", ""),
     }
 }
 
-fn benefit(benefit: Benefit) -> String {
+fn describe_benefit(benefit: Benefit) -> String {
     match benefit {
         Benefit::CommitFirst => "Commit first",
-        Benefit::OneHolder => "Let only one in",
-        Benefit::OneAtWork => "Let only one work",
-        Benefit::SendOnce => "Send it once",
-        Benefit::GetGoing => "Get the work going",
-        Benefit::MissFewerJobs => "Miss fewer jobs",
-        Benefit::RideOutOutage => "Ride out this outage",
-        Benefit::KeepLeading => "Keep leading",
-        Benefit::WaitLess => "Wait less",
-        Benefit::CloseGap => "Close this gap",
-        Benefit::SaveData(Some(client)) => return format!("Save {client}’s data"),
-        Benefit::SaveData(None) => "Save their data",
+        Benefit::SingleHolder => "Let only one in",
+        Benefit::NoOverlappingWork => "Let only one work",
+        Benefit::NoDuplicates => "Send it once",
+        Benefit::RestoreProgress => "Get the work going",
+        Benefit::FewerMissedJobs => "Miss fewer jobs",
+        Benefit::TolerateOutage => "Ride out this outage",
+        Benefit::KeepLeadership => "Keep leading",
+        Benefit::FasterFailover => "Wait less",
+        Benefit::CloseFencingGap => "Close this gap",
+        Benefit::PreventLostUpdate(Some(client)) => return format!("Save {client}’s data"),
+        Benefit::PreventLostUpdate(None) => "Save their data",
         Benefit::NoSilentLoss => "Lose no data silently",
     }
     .into()
 }
 
-fn means(means: Means, run: &Resolved) -> String {
+fn describe_remedy(means: RemedyKind, run: &Resolved) -> String {
     let params = run.params();
     match means {
-        Means::Check(Policy::Fencing) => "turn on fencing tokens".into(),
-        Means::Check(Policy::Idempotent) => "use an idempotency key".into(),
+        RemedyKind::StorageCheck(StorageCheckKind::Fencing) => "turn on fencing tokens".into(),
+        RemedyKind::StorageCheck(StorageCheckKind::IdempotencyKey) => {
+            "use an idempotency key".into()
+        }
         // A lock with a lease is a row, which the program has to check by itself.
-        Means::Check(Policy::Transaction) if run.setup().profile().has_lease() => {
+        RemedyKind::StorageCheck(StorageCheckKind::Transaction)
+            if run.setup().profile().has_lease() =>
+        {
             "check the lock at commit, and replicate synchronously".into()
         }
-        Means::Check(Policy::Transaction) => "write in the lock’s transaction".into(),
-        Means::Check(policy) => format!("check {}", policy_name(policy)),
-        Means::FenceReads { was_fenced: true } => "send the token with reads too".into(),
-        Means::FenceReads { was_fenced: false } => {
+        RemedyKind::StorageCheck(StorageCheckKind::Transaction) => {
+            "write in the lock’s transaction".into()
+        }
+        RemedyKind::StorageCheck(policy) => format!("check {}", policy_name(policy)),
+        RemedyKind::FenceReads { was_fenced: true } => "send the token with reads too".into(),
+        RemedyKind::FenceReads { was_fenced: false } => {
             "send a fencing token with writes and reads".into()
         }
-        Means::Settings(changed) => settings(changed, params),
-        Means::ReleaseAfterCommit => action(&schema::UNLOCK, params),
-        Means::ReleaseAtShutdown => "release the lock at shutdown".into(),
-        Means::Renewal => action(&schema::RENEW, params),
-        Means::StopInTime => action(&schema::OBEY, params),
-        Means::NoRenewal => "do not renew, so that the lease limits the work".into(),
-        Means::Retry => "let clients begin again".into(),
-        Means::Period => format!("run it only every {}", seconds(params.every)),
-        Means::HealthCheck(client, after) => {
-            format!("let a health check kill {client} after {}", seconds(after))
+        RemedyKind::Settings(changed) => describe_settings(changed, params),
+        RemedyKind::ReleaseAfterCommit => describe_change(&schema::UNLOCK, params),
+        RemedyKind::ReleaseAtShutdown => "release the lock at shutdown".into(),
+        RemedyKind::Renewal => describe_change(&schema::RENEW, params),
+        RemedyKind::AbortOnLeaseLoss => describe_change(&schema::ABORT, params),
+        RemedyKind::NoRenewal => "do not renew, so that the lease limits the work".into(),
+        RemedyKind::Retry => "let clients begin again".into(),
+        RemedyKind::LongerPeriod => format!("run it only every {}", format_duration(params.every)),
+        RemedyKind::HealthCheck(client, after) => {
+            format!("let a health check kill {client} after {}", format_duration(after))
         }
     }
 }
 
 /// The new lengths in one clause, and each other change in a clause of its own.
-fn settings(changed: Changed, params: &Params) -> String {
+fn describe_settings(changed: ChangedKeys, params: &Params) -> String {
     let length = |key: &Key| {
-        Some(format!("a {} of {}", length_name(key)?, seconds(params.get(key).length()?)))
+        Some(format!(
+            "a {} of {}",
+            duration_name(key)?,
+            format_duration(params.get(key).duration()?)
+        ))
     };
     let lengths: Vec<String> = changed.keys().filter_map(length).collect();
-    let lengths = (!lengths.is_empty()).then(|| format!("use {}", list(&lengths)));
-    let others = changed.keys().filter(|key| length(key).is_none()).map(|key| action(key, params));
+    let lengths = (!lengths.is_empty()).then(|| format!("use {}", join_with_and(&lengths)));
+    let others =
+        changed.keys().filter(|key| length(key).is_none()).map(|key| describe_change(key, params));
     lengths.into_iter().chain(others).collect::<Vec<String>>().join("; ")
 }

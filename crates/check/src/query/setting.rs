@@ -5,7 +5,7 @@ use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, Value};
 
-use super::{lock_keys, usual_lock};
+use super::{default_lock, lock_keys};
 
 /// A key of a link, under the name that the library has for it.
 #[derive(Clone, Copy, Debug)]
@@ -45,10 +45,10 @@ impl Setting {
 }
 
 /// Returns the settings that affect a lock, those of its library first.
-pub fn settings(lock: &Params) -> Vec<Setting> {
+pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
     // The form asks for these in other words.
-    let apart = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::MARK];
-    let keys = lock_keys().filter(|key| (key.matters)(lock) && !apart.contains(&key.name));
+    let apart = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::FENCE_READS];
+    let keys = lock_keys().filter(|key| (key.is_relevant)(lock) && !apart.contains(&key.name));
     let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
     let fields = lock.library().map_or(&[][..], |it| it.fields);
     all.sort_by_key(|it| fields.iter().position(|field| field.key == it.key).unwrap_or(usize::MAX));
@@ -56,17 +56,17 @@ pub fn settings(lock: &Params) -> Vec<Setting> {
 }
 
 /// Whether a key differs from the default of its library or service.
-pub fn has_changed(lock: &Params, key: &Key) -> bool {
-    usual_lock(lock.library, lock.service).get(key) != lock.get(key)
+pub fn differs_from_default(lock: &Params, key: &Key) -> bool {
+    default_lock(lock.library, lock.service).get(key) != lock.get(key)
 }
 
 /// Whether the owner has a key at hand. The form shows these first, and advice changes no others.
-pub fn offers(lock: &Params, key: &Key) -> bool {
+pub fn is_configurable(lock: &Params, key: &Key) -> bool {
     let is_bare = lock.library().is_none();
     let is_usual = match key.name {
         // Any program can wait before it releases.
         name::HOLD => lock.workload.is_scheduled() && lock.library_field(&schema::ONCE).is_none(),
-        name::OBEY | name::DEADLINE => is_bare && lock.workload.is_leader(),
+        name::ABORT | name::DEADLINE => is_bare && lock.workload.is_leader(),
         name::LEASE
         | name::RENEW
         | name::INTERVAL
@@ -79,5 +79,6 @@ pub fn offers(lock: &Params, key: &Key) -> bool {
         | name::NODES => is_bare,
         _ => false,
     };
-    (key.matters)(lock) && (lock.library_field(key).is_some() || is_usual || has_changed(lock, key))
+    (key.is_relevant)(lock)
+        && (lock.library_field(key).is_some() || is_usual || differs_from_default(lock, key))
 }

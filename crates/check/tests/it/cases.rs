@@ -1,11 +1,13 @@
 //! Problems that engineers have, and what the check has to say to them.
 
-use locksim_check::adviser::{Need, Reason, Risk, Verdict, advise, settings_for, tradeoffs};
-use locksim_check::text::Answer;
+use locksim_check::adviser::{
+    Reason, Requirement, Risk, Verdict, advise, lease_tradeoffs, with_proposed_settings,
+};
+use locksim_check::text::Report;
 use locksim_model::limits::NoLimit;
-use locksim_model::{Duration, Outcome, OutcomeClass, Policy, Setup, Trace};
-use locksim_params::{Params, Query, Renewal};
-use locksim_test_support::{linked, millis, run, seconds};
+use locksim_model::{Duration, Outcome, OutcomeClass, Setup, StorageCheckKind, Trace};
+use locksim_params::{Params, Query, RenewalChoice};
+use locksim_test_support::{millis, run, run_query, seconds};
 
 use crate::support::{advice, proposed, query, said};
 
@@ -20,8 +22,8 @@ fn changes(link: &str) -> String {
     pairs.collect::<Vec<String>>().join("&")
 }
 
-fn reached(link: &str, need: Need) -> Duration {
-    advice(link).row(need).and_then(|it| it.proposed?.limit.duration.ok()).expect(link)
+fn reached(link: &str, need: Requirement) -> Duration {
+    advice(link).assessment(need).and_then(|it| it.proposed?.limit.duration.ok()).expect(link)
 }
 
 fn assert_says(link: &str, parts: &[&str]) {
@@ -36,7 +38,7 @@ fn assert_says(link: &str, parts: &[&str]) {
 fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_watchdog() {
     let link = "library=redisson&renew=off&lease=10&work=25&guards=effect";
     assert_eq!(changes(link), "storage=idempotent&lease=30&renew=on");
-    let trial = Trace::of(*advice(link).trial.setup());
+    let trial = Trace::of(*advice(link).evidence.setup());
     assert!(trial.setup.faults.is_empty() && trial.outcome.lost_updates > 0);
     assert_says(
         link,
@@ -56,7 +58,7 @@ fn the_watchdog_of_redisson_is_kept_for_a_freeze_of_12_seconds() {
     let link = "library=redisson&work=40&freeze=12&guards=work";
     assert_eq!(advice(link).verdict(), Verdict::Keep);
     // Its timers are late, so it is not quite two thirds of 30 s.
-    assert_eq!(reached(link, Need::Freeze), millis(18_700));
+    assert_eq!(reached(link, Requirement::Pause), millis(18_700));
 }
 
 #[test]
@@ -87,7 +89,7 @@ fn a_lock_of_redis_py_gets_a_timeout_because_the_wait_after_a_crash_is_endless()
     let link = "library=redis-py&work=40&guards=work";
     assert_eq!(
         (advice(link).reason, changes(link).as_str()),
-        (Reason::Fails(Need::Wait), "lease=70")
+        (Reason::Unmet(Requirement::FailoverTime), "lease=70")
     );
     assert_says(link, &["stuck for ever", "timeout=None", "timeout=70"]);
 }
@@ -108,7 +110,7 @@ fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_han
     // A request that hangs uses up half of the deadline.
     assert_eq!(changes(link), "lease=190&deadline=180");
     assert_says(link, &["Each rollout costs that wait too, unless you set ReleaseOnCancel"]);
-    assert!((seconds(190)..seconds(200)).contains(&reached(link, Need::Wait)));
+    assert!((seconds(190)..seconds(200)).contains(&reached(link, Requirement::FailoverTime)));
     let lock = *proposed(link).params();
     for (seed, form) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
         let Params { scenario, faults, .. } = Query::parse(&format!(
@@ -128,9 +130,15 @@ fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
     let advice = advice("library=client-go&outage=60&wait=60&guards=work");
     assert_eq!((advice.verdict(), advice.proposed), (Verdict::Conflict, None));
     let conflict = advice.conflict.expect("there is one");
-    assert_eq!((conflict.need, conflict.against), (Need::Outage, Some(Need::Wait)));
-    let ways: Vec<_> =
-        conflict.ways_out.iter().map(|it| (it.query.needs.outage, it.query.needs.wait)).collect();
+    assert_eq!(
+        (conflict.requirement, conflict.conflicts_with),
+        (Requirement::Outage, Some(Requirement::FailoverTime))
+    );
+    let ways: Vec<_> = conflict
+        .relaxations
+        .iter()
+        .map(|it| (it.query.requirements.outage, it.query.requirements.failover_time))
+        .collect();
     assert_eq!(
         ways,
         [(60, 200), (23, 60)].map(|(outage, wait)| (Some(seconds(outage)), Some(seconds(wait))))
@@ -140,11 +148,14 @@ fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
 #[test]
 fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
     let advice = advice("library=client-go&lease=60&deadline=55&interval=10&guards=work");
-    assert_eq!((advice.verdict(), advice.reason), (Verdict::Change, Reason::Fails(Need::Cut)));
+    assert_eq!(
+        (advice.verdict(), advice.reason),
+        (Verdict::Change, Reason::Unmet(Requirement::Partition))
+    );
     let overlap = |setup: &Setup| Outcome::of(*setup).work_overlap;
     assert!(
-        !overlap(advice.trial.setup()).is_zero()
-            && advice.retrial.is_some_and(|it| overlap(it.setup()).is_zero())
+        !overlap(advice.evidence.setup()).is_zero()
+            && advice.proposed_run.is_some_and(|it| overlap(it.setup()).is_zero())
     );
 }
 
@@ -167,7 +178,7 @@ fn patroni_takes_the_room_that_the_wait_leaves_and_says_so_and_names_failsafe_mo
 
 #[test]
 fn data_in_the_database_of_the_lock_needs_no_lock() {
-    assert_eq!(proposed("service=postgres&work=1").params().storage, Policy::Transaction);
+    assert_eq!(proposed("service=postgres&work=1").params().storage, StorageCheckKind::Transaction);
     assert_says("service=postgres&work=1", &["you need no lock", "one UPDATE", "FOR UPDATE"]);
 }
 
@@ -181,11 +192,18 @@ fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
         ("library=client-go&guards=effect", "storage=idempotent"),
     ] {
         let advice = advice(link);
-        assert_eq!((advice.reason, changes(link).as_str()), (Reason::Unguarded, change), "{link}");
-        assert!(Outcome::of(*advice.trial.setup()).class() <= OutcomeClass::Duplicated, "{link}");
+        assert_eq!(
+            (advice.reason, changes(link).as_str()),
+            (Reason::Unprotected, change),
+            "{link}"
+        );
+        assert!(
+            Outcome::of(*advice.evidence.setup()).class() <= OutcomeClass::Duplicated,
+            "{link}"
+        );
         assert!(
             advice
-                .retrial
+                .proposed_run
                 .is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
             "{link}"
         );
@@ -201,7 +219,7 @@ fn a_late_notice_of_etcd_fails_no_need_and_is_a_risk_with_its_length() {
             advice
                 .risks
                 .iter()
-                .any(|(it, _)| matches!(it, Risk::LateStop(late) if *late <= millis(1_100)))
+                .any(|(it, _)| matches!(it, Risk::LateStepDown(late) if *late <= millis(1_100)))
         );
     }
 }
@@ -256,11 +274,14 @@ fn a_waiter_gets_enough_tries_for_all_that_are_before_it() {
 
 #[test]
 fn renewal_is_proposed_where_the_documentation_prefers_it_or_the_wait_demands_it() {
-    assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), Renewal::Off);
+    assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), RenewalChoice::Off);
     // node-redlock prefers it too, but renews too late for any freeze.
-    assert_eq!(proposed("library=node-redlock&work=20&freeze=0").params().renewal(), Renewal::On);
+    assert_eq!(
+        proposed("library=node-redlock&work=20&freeze=0").params().renewal(),
+        RenewalChoice::On
+    );
     assert!(proposed("library=node-redlock&work=20").setup().granted_lease() >= seconds(38));
-    assert_eq!(proposed("library=redis-py&work=10m&wait=30").params().renewal(), Renewal::On);
+    assert_eq!(proposed("library=redis-py&work=10m&wait=30").params().renewal(), RenewalChoice::On);
 }
 
 #[test]
@@ -279,8 +300,8 @@ fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
     let conflict =
         advice("library=shedlock&every=60&skew=90&work=1").conflict.expect("no hold is that long");
     assert_eq!(
-        (conflict.need, conflict.against, conflict.ways_out.len()),
-        (Need::Skew, Some(Need::Period), 2)
+        (conflict.requirement, conflict.conflicts_with, conflict.relaxations.len()),
+        (Requirement::Skew, Some(Requirement::Period), 2)
     );
 }
 
@@ -289,7 +310,7 @@ fn settings_with_too_many_renewals_to_try_are_not_said_to_hold() {
     let advice = advice("service=kubernetes&lease=48h&interval=0.1&guards=work");
     assert_ne!(advice.verdict(), Verdict::Keep);
     assert_eq!(
-        advice.row(Need::Freeze).map(|it| it.now.limit.duration),
+        advice.assessment(Requirement::Pause).map(|it| it.current.limit.duration),
         Some(Err(NoLimit::Unknown))
     );
 }
@@ -320,10 +341,10 @@ fn the_settings_for_a_run_that_goes_wrong_mend_it() {
         "library=redis-py&lease=30&work=40",
         "library=redisson&pause=31&work=60",
     ] {
-        let before = linked(link);
+        let before = run_query(link);
         assert!(before.outcome.class() < OutcomeClass::Protected, "{link}");
         assert_eq!(
-            Outcome::of(*settings_for(&before.resolved).expect(link).setup()).class(),
+            Outcome::of(*with_proposed_settings(&before.resolved).expect(link).setup()).class(),
             OutcomeClass::Safe,
             "{link}"
         );
@@ -335,14 +356,15 @@ fn in_the_plot_a_longer_lease_survives_more_and_waits_longer() {
     for link in
         ["library=redisson&work=40", "library=client-go", "library=curator&work=40&lease=30"]
     {
-        let points = tradeoffs(&query(link));
+        let points = lease_tradeoffs(&query(link));
         assert!(
             points.len() == 8
-                && points.iter().any(|it| it.lease == query(link).lock.lease.as_millis()),
+                && points.iter().any(|it| it.lease_ms == query(link).lock.lease.as_millis()),
             "{link}"
         );
         assert!(
-            points.is_sorted_by_key(|it| it.freeze) && points.is_sorted_by_key(|it| it.wait),
+            points.is_sorted_by_key(|it| it.pause_tolerance_ms)
+                && points.is_sorted_by_key(|it| it.failover_time_ms),
             "{link}"
         );
     }
@@ -351,8 +373,11 @@ fn in_the_plot_a_longer_lease_survives_more_and_waits_longer() {
 #[test]
 fn a_proposal_that_is_checked_again_has_no_steps_and_the_same_code() {
     let first = advice("library=redisson&renew=off&lease=10&work=25&guards=effect");
-    let second = Answer::of(&advise(&first.proposed.expect("there is one")));
-    assert_eq!((second.steps, second.program), (Vec::new(), Answer::of(&first).program));
+    let second = Report::of(&advise(&first.proposed.expect("there is one")));
+    assert_eq!(
+        (second.recommendations, second.example_code),
+        (Vec::new(), Report::of(&first).example_code)
+    );
 }
 
 #[test]
@@ -369,11 +394,13 @@ fn a_longer_wait_as_a_way_out_is_no_longer_than_it_has_to_be() {
         [("library=laravel&every=5m&work=20m", 45 * 60), ("library=laravel&work=100", 250)]
     {
         let conflict = advice(link).conflict.expect(link);
-        assert_eq!(conflict.ways_out[0].query.needs.wait, Some(seconds(wait)));
+        assert_eq!(conflict.relaxations[0].query.requirements.failover_time, Some(seconds(wait)));
     }
     let conflict =
         advice("library=shedlock&every=2&work=1").conflict.expect("our guesses are too long");
-    assert!(conflict.ways_out.iter().all(|it| it.query.needs.work != Some(Duration::ZERO)));
+    assert!(
+        conflict.relaxations.iter().all(|it| it.query.requirements.work != Some(Duration::ZERO))
+    );
 }
 
 #[test]
@@ -385,9 +412,9 @@ fn lengths_that_are_long_enough_stay_when_something_else_changes() {
 #[test]
 fn an_outage_can_find_a_third_of_the_session_used_up_by_a_wait() {
     let limit = advice("library=etcd&work=45&outage=10m&guards=work")
-        .row(Need::Outage)
+        .assessment(Requirement::Outage)
         .expect("it counts")
-        .now;
+        .current;
     assert!(!limit.is_met && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
 }
 

@@ -1,19 +1,19 @@
 //! The link and the form of the check, and the field that takes a message.
 
-use locksim_check::query::{CheckQuery, Length};
-use locksim_check::text::Answer;
-use locksim_check::text::form::{Form, Input, Missing};
+use locksim_check::query::{CheckQuery, RequirementKey};
+use locksim_check::text::Report;
+use locksim_check::text::form::{CheckForm, FormField, MissingInput};
 use locksim_check::text::lookup::look_up;
-use locksim_check::text::symptoms::{Likelihood, symptom_words};
-use locksim_params::library::{Library, SymptomId};
+use locksim_check::text::symptoms::{Likelihood, symptom_info};
+use locksim_params::library::{LibrarySpec, SymptomId};
 use locksim_params::{KEYS, Key, Keyword, Query};
 use locksim_test_support::sweep;
 
 use crate::support::{advice, checks, query};
 
-fn inputs(query: &CheckQuery) -> Vec<Input> {
-    let Form { lock, more, purpose, needs } = Form::of(query);
-    [lock, more, purpose, needs].concat()
+fn inputs(query: &CheckQuery) -> Vec<FormField> {
+    let CheckForm { lock, advanced, protection, requirements } = CheckForm::of(query);
+    [lock, advanced, protection, requirements].concat()
 }
 
 #[test]
@@ -23,7 +23,7 @@ fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
     }
     assert!(
         CheckQuery::parse("library=redisson&service=etcd").1[0]
-            .mistake()
+            .message()
             .contains("redis with library=redisson")
     );
     for (wrong, key, allowed) in [
@@ -38,7 +38,7 @@ fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
             (query("library=redisson&work=25"), 1, Some(key))
         );
         assert!(
-            notices[0].mistake().contains(allowed) && Form::of(&read).find(key).is_some(),
+            notices[0].message().contains(allowed) && CheckForm::of(&read).find(key).is_some(),
             "{wrong}"
         );
     }
@@ -46,44 +46,49 @@ fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
 
 #[test]
 fn every_setting_that_makes_a_difference_has_a_field() {
-    for check in checks().take(sweep::inputs(200)) {
+    for check in checks().take(sweep::input_count(200)) {
         let (usual, own) =
             (query(check.print().split('&').next().expect("a lock")), Query::from(check.lock));
         let is_set = |key: &&&Key| {
-            (key.get)(&own) != (key.get)(&usual.lock.into()) && (key.matters)(check.run().params())
+            (key.get)(&own) != (key.get)(&usual.lock.into())
+                && (key.is_relevant)(check.run().params())
         };
         // A storage plays no part if the lock guards only work.
         let mut keys = KEYS.iter().filter(is_set).filter(|key| key.name != "storage");
-        assert!(keys.all(|key| Form::of(&check).find(key.name).is_some()), "{}", check.print());
+        assert!(
+            keys.all(|key| CheckForm::of(&check).find(key.name).is_some()),
+            "{}",
+            check.print()
+        );
     }
 }
 
 #[test]
 fn every_field_takes_its_own_value_and_its_choices_and_explains_nonsense() {
-    for check in checks().take(sweep::inputs(100)) {
+    for check in checks().take(sweep::input_count(100)) {
         for input in inputs(&check) {
             let (value, choices) = (input.value(&check), input.choices(&check));
             let said = format!("{} of {}", input.key(), check.print());
             assert_eq!(
-                input.enter(&value, &check).map(|it| input.value(&it)),
+                input.apply_input(&value, &check).map(|it| input.value(&it)),
                 Ok(value.clone()),
                 "{said}"
             );
             for choice in &choices {
                 assert_eq!(
-                    input.enter(&choice.word, &check).map(|it| input.value(&it)).as_ref(),
-                    Ok(&choice.word),
+                    input.apply_input(&choice.value, &check).map(|it| input.value(&it)).as_ref(),
+                    Ok(&choice.value),
                     "{said}"
                 );
             }
             match choices.is_empty() {
                 true => assert!(
                     input
-                        .enter("x", &check)
+                        .apply_input("x", &check)
                         .is_err_and(|it| it.contains("“x”") && it.contains(" to ")),
                     "{said}"
                 ),
-                false => assert!(choices.iter().any(|it| it.word == value), "{said}"),
+                false => assert!(choices.iter().any(|it| it.value == value), "{said}"),
             }
         }
     }
@@ -94,38 +99,40 @@ fn another_library_keeps_what_the_reader_said_about_their_own_system() {
     let before = query(
         "library=shedlock&lease=2h&every=5m&storage=idempotent&latency=50&work=40&freeze=9&skew=2&outage=3&wait=1h&guards=effect",
     );
-    let after = Input::Lock.enter("laravel", &before).expect("it is a library");
+    let after = FormField::Lock.apply_input("laravel", &before).expect("it is a library");
     assert_eq!(
         after.print(),
         "library=laravel&storage=idempotent&every=300&latency=50&work=40&freeze=9&skew=2&outage=3&wait=1h&guards=effect"
     );
-    let job = Input::Lock.enter("redis-py", &before).expect("it is a library");
+    let job = FormField::Lock.apply_input("redis-py", &before).expect("it is a library");
     assert_eq!((job.lock.workload, job.lock.every), (before.lock.workload, before.lock.every));
 }
 
 #[test]
 fn only_a_leader_needs_no_work_and_a_job_waits_two_periods() {
-    assert!(query("library=redisson").lacks_work() && !query("library=patroni").lacks_work());
+    assert!(
+        query("library=redisson").is_work_missing() && !query("library=patroni").is_work_missing()
+    );
     assert_eq!(
-        query("library=laravel&every=5m").length(Length::Wait),
+        query("library=laravel&every=5m").required_value(RequirementKey::FailoverTime),
         Some(locksim_test_support::seconds(600))
     );
 }
 
 fn found(text: &str) -> (String, Vec<String>) {
     let found = look_up(text).expect(text);
-    (found.says, found.matches.iter().map(|it| it.applied(&query("work=3")).print()).collect())
+    (found.message, found.matches.iter().map(|it| it.apply_to(&query("work=3")).print()).collect())
 }
 
 #[test]
 fn each_known_message_in_a_line_of_a_log_leads_to_its_library_and_its_symptom() {
-    for library in Library::all() {
+    for library in LibrarySpec::all() {
         for message in library.messages {
             let line =
                 format!("2026-01-02T03:04:05Z ERROR [main] {} by node id: 4711", message.text);
             let found = look_up(&line).expect("it is long enough");
-            let check = found.matches[0].applied(&query("work=3"));
-            assert!(found.is_certain && check.needs.work.is_some(), "{line}");
+            let check = found.matches[0].apply_to(&query("work=3"));
+            assert!(found.is_certain && check.requirements.work.is_some(), "{line}");
             assert_eq!(
                 (check.lock.library, check.symptom),
                 (Some(library.id), Some(message.symptom))
@@ -158,13 +165,13 @@ fn a_name_finds_its_library_and_a_weak_match_and_a_missing_tool_say_so() {
 #[test]
 fn the_numbers_of_the_reader_tell_the_causes_of_a_message_apart() {
     let fitting = |numbers: &str| {
-        let answer = Answer::of(&advice(&format!(
+        let answer = Report::of(&advice(&format!(
             "library=redisson&symptom=lock-not-owned&work=60&{numbers}"
         )));
-        let causes = symptom_words(SymptomId::LockNotOwned).causes.iter().zip(answer.causes);
+        let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(answer.causes);
         causes
-            .filter(|(_, it)| *it == Likelihood::Fits)
-            .filter_map(|(it, _)| Some(it.need?.word()))
+            .filter(|(_, it)| *it == Likelihood::Likely)
+            .filter_map(|(it, _)| Some(it.requirement?.keyword()))
             .collect::<Vec<_>>()
     };
     assert_eq!(fitting("renew=off&lease=10"), ["work"]);
@@ -178,8 +185,8 @@ fn a_symptom_begins_with_its_commonest_cause_and_is_not_answered_without_its_len
     assert_eq!(lease_time, ["library=redisson&renew=off&work=3&symptom=lock-not-owned"]);
     let described = found("My Laravel task has not run since the deployment").1;
     assert_eq!(described[0], "library=laravel&work=3&guards=work&symptom=job-stopped");
-    let missing = |link| Missing::of(&query(link)).map(|it| it.length);
-    assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(Length::Outage));
+    let missing = |link| MissingInput::of(&query(link)).map(|it| it.key);
+    assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(RequirementKey::Outage));
     assert_eq!(
         (missing("library=patroni"), missing("library=patroni&outage=0&symptom=primary-demoted")),
         (None, None)

@@ -1,9 +1,11 @@
 //! The suggestion below a run: its label, and the run that it leads to.
 
 use locksim_analysis::Run;
-use locksim_check::next_step::{Action, Benefit, FollowUp, NextStep, button, next_step};
+use locksim_check::next_step::{
+    Benefit, FollowUp, FollowUpAction, NextStep, button_label, next_step,
+};
 use locksim_params::{Keyword, Query};
-use locksim_test_support::{any_setups, link, linked, mixed_setups, sample, sweep};
+use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};
 use locksim_view::diagram::Scene;
 use proptest::prelude::Strategy;
 use proptest::strategy::ValueTree as _;
@@ -15,40 +17,49 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
     let mut runner = TestRunner::new_with_rng(Config::default(), random);
     let strategy = mixed_setups();
     let mut saved = 0;
-    for _ in 0..sweep::inputs(2_000) {
+    for _ in 0..sweep::input_count(2_000) {
         let run =
             Run::of(&strategy.new_tree(&mut runner).expect("there is a setup").current().resolve());
         if let NextStep::Remedy(benefit, _, remedy) = next_step(&run) {
             let cured = Run::of(&remedy.params().try_resolve().expect("it can be run"));
             let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
-            assert!(cured.losers().is_empty() && after.duplicates == 0, "{}", link(run.params()));
+            assert!(
+                cured.overwritten_clients().is_empty() && after.duplicates == 0,
+                "{}",
+                query_string(run.params())
+            );
             assert!(
                 match benefit {
-                    Benefit::WaitLess =>
-                        after.idle < before.idle && after.class() >= before.class(),
+                    Benefit::FasterFailover =>
+                        after.downtime < before.downtime && after.class() >= before.class(),
                     _ => after.class() > before.class() || after.missed < before.missed,
                 },
                 "{}",
-                link(run.params())
+                query_string(run.params())
             );
             saved += 1;
         }
     }
-    assert!(saved > sweep::hits(100), "{saved}");
+    assert!(saved > sweep::min_hits(100), "{saved}");
 }
 
 #[test]
 fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
     for run in
-        sample(any_setups()).take(sweep::inputs(300)).map(|params| Run::of(&params.resolve()))
+        sample(any_setups()).take(sweep::input_count(300)).map(|params| Run::of(&params.resolve()))
     {
-        let sent = FollowUp::of(&Run::of(Query::parse(&link(run.params())).0.run()));
+        let sent = FollowUp::of(&Run::of(Query::parse(&query_string(run.params())).0.run()));
         let json = serde_json::to_string(&sent).expect("it can be written");
         assert_eq!(serde_json::from_str::<FollowUp>(&json).expect("it can be read"), sent);
-        if let (NextStep::Remedy(_, _, tried), Action::Show(shown)) = (next_step(&run), sent.action)
+        if let (NextStep::Remedy(_, _, tried), FollowUpAction::ShowRun(shown)) =
+            (next_step(&run), sent.action)
         {
             let shown = Run::of(Query::parse(&shown).0.run());
-            assert!(shown.trace.events == Run::of(&tried).trace.events, "{}", link(run.params()));
+            assert!(
+                shown.trace.events == Run::of(&tried).trace.events,
+                "{}",
+                query_string(run.params())
+            );
         }
     }
 }
@@ -56,7 +67,8 @@ fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
 #[test]
 fn fencing_is_recommended_exactly_where_it_would_have_helped() {
     let advised = |query| {
-        button(&next_step(&Run::of(&linked(query).resolved))).how == "turn on fencing tokens"
+        button_label(&next_step(&Run::of(&run_query(query).resolved))).subtitle
+            == "turn on fencing tokens"
     };
     for query in ["", "scenario=overrun&renew=off", "scenario=delay", "service=zookeeper&pause=20"]
     {
@@ -78,7 +90,7 @@ fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
         "renew=off&work=300&lease=0.5&clients=5",
     ] {
         assert_ne!(
-            button(&next_step(&Run::of(&linked(query).resolved))).how,
+            button_label(&next_step(&Run::of(&run_query(query).resolved))).subtitle,
             "turn on fencing tokens",
             "{query}"
         );
@@ -108,11 +120,11 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
         ),
         ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
     ] {
-        let trace = linked(link);
-        let how = button(&next_step(&Run::of(&trace.resolved))).how;
+        let trace = run_query(link);
+        let how = button_label(&next_step(&Run::of(&trace.resolved))).subtitle;
         let verdict = Scene::new(trace.resolved).verdict;
         let said = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
-        let all = format!("{} {said} {how}", trace.outcome.class().word());
+        let all = format!("{} {said} {how}", trace.outcome.class().keyword());
         assert!(all.contains(words), "{link}: {all}");
     }
 }

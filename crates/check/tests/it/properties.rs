@@ -2,17 +2,17 @@
 
 use std::sync::LazyLock;
 
-use locksim_check::adviser::{Advice, Need, Reason, Verdict, advise};
-use locksim_check::query::{CheckQuery, Length};
-use locksim_check::text::Answer;
-use locksim_check::text::form::Input;
+use locksim_check::adviser::{Advice, Reason, Requirement, Verdict, advise};
+use locksim_check::query::{CheckQuery, RequirementKey};
+use locksim_check::text::Report;
+use locksim_check::text::form::FormField;
 use locksim_model::limits::covers;
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageForm, Outcome, Policy, Property,
-    Start, Time, Trace, WorkloadKind,
+    ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property, Start,
+    StorageCheckKind, Time, Trace, WorkloadKind,
 };
-use locksim_params::{Params, Pool, Query, parse_seconds};
+use locksim_params::{Params, PoolMode, Query, parse_duration};
 use locksim_test_support::{B, run, seconds, start_search, sweep};
 use locksim_view::Resource;
 
@@ -20,7 +20,7 @@ use crate::support::checks;
 
 /// Sixteen checks of each library and each bare service, or a sample of them.
 pub static ADVICE: LazyLock<Vec<Advice>> =
-    LazyLock::new(|| checks().take(sweep::inputs(19 * 16)).map(|it| advise(&it)).collect());
+    LazyLock::new(|| checks().take(sweep::input_count(19 * 16)).map(|it| advise(&it)).collect());
 
 /// Each check that has a proposal, with that proposal.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
@@ -42,7 +42,8 @@ fn assert_all<T>(
 fn the_sample_has_each_verdict_often() {
     for verdict in Verdict::ALL {
         assert!(
-            ADVICE.iter().filter(|it| it.verdict() == *verdict).count() >= sweep::hits(15).max(1),
+            ADVICE.iter().filter(|it| it.verdict() == *verdict).count()
+                >= sweep::min_hits(15).max(1),
             "{verdict:?}"
         );
     }
@@ -62,11 +63,11 @@ fn the_proposal_is_kept_when_it_is_checked_again_and_has_the_same_limits() {
         let again = advise(&proposed);
         let same = |need| {
             advice
-                .row(need)
+                .assessment(need)
                 .and_then(|it| it.proposed)
-                .is_none_or(|it| again.row(need).is_none_or(|row| row.now == it))
+                .is_none_or(|it| again.assessment(need).is_none_or(|row| row.current == it))
         };
-        again.verdict() == Verdict::Keep && Need::ALL.iter().copied().all(same)
+        again.verdict() == Verdict::Keep && Requirement::ALL.iter().copied().all(same)
     });
 }
 
@@ -80,13 +81,14 @@ fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
 /// Returns the requirements that a run of the model violates, without consulting the adviser or the
 /// limits. Each fault is injected at several points while the first client holds the lock.
 fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
-    let required = |length| query.length(length).filter(|it| !it.is_zero());
+    let required = |length| query.required_value(length).filter(|it| !it.is_zero());
     let mut protected = *query.run().to_custom().params();
-    if let Some(skew) = required(Length::Skew) {
+    if let Some(skew) = required(RequirementKey::Skew) {
         protected.starts = protected.starts.with(B, skew);
     }
     // A check at the storage would hide the loss of the lock.
-    let lock = Params { storage: Policy::Any, pool: Pool::Session, ..protected };
+    let lock =
+        Params { storage: StorageCheckKind::Unchecked, pool: PoolMode::Session, ..protected };
     let is_exclusive =
         |it: &Outcome| it.lost_updates + it.stepdowns == 0 && it.work_overlap.is_zero();
     let is_safe = |it: &Outcome| is_exclusive(it) && it.duplicates == 0;
@@ -100,26 +102,28 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let tenure = if workload == WorkloadKind::Leader { lease } else { setup.clients[holder].work };
     for at in [1, 3, 5].map(|sixths| acquired + tenure * sixths / 6) {
         let inject = |params: Params, fault: Fault| {
-            Trace::of(params.resolve().setup().with_faults([fault.starting(Start::At(at))]))
+            Trace::of(params.resolve().setup().with_faults([fault.with_start(Start::At(at))]))
         };
-        if let Some(pause) = required(Length::Freeze) {
+        if let Some(pause) = required(RequirementKey::Pause) {
             results.push(("pause", is_safe(&inject(lock, Fault::pause(holder, pause)).outcome)));
         }
-        if let Some(outage) = required(Length::Outage) {
-            let trace = inject(lock, OutageForm::Hang.lasting(outage));
+        if let Some(outage) = required(RequirementKey::Outage) {
+            let trace = inject(lock, OutageMode::Hang.to_fault(outage));
             results.push(("outage", is_exclusive(&trace.outcome)));
         }
-        if let Some(longest) = required(Length::Wait) {
+        if let Some(longest) = required(RequirementKey::FailoverTime) {
             let next = acquisition(&inject(lock, Fault::crash(holder)), at);
             results
                 .push(("failover time", next.is_some_and(|(_, next)| next.since(at) <= longest)));
         }
         // The resource must stay safe even in a pause that outlasts the lease.
         let outcome = || inject(protected, Fault::pause(holder, lease * 3)).outcome;
-        let is_protected = match query.guards() {
+        let is_protected = match query.protected_resource() {
             Resource::Work => true,
             Resource::Effect if workload.is_scheduled() => outcome().duplicates == 0,
-            Resource::Data if protected.storage == Policy::Idempotent => outcome().duplicates == 0,
+            Resource::Data if protected.storage == StorageCheckKind::IdempotencyKey => {
+                outcome().duplicates == 0
+            }
             Resource::Data | Resource::Effect => outcome().lost_updates == 0,
         };
         results.push(("protection", is_protected));
@@ -130,9 +134,12 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
 #[test]
 fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
     assert_all(proposals(), |advice, proposed| {
-        let mut findings =
-            advice.needs.iter().map(|it| it.proposed).chain(advice.guard.map(|it| it.proposed));
-        proposed.run().params().broken_rule().is_none()
+        let mut findings = advice
+            .assessments
+            .iter()
+            .map(|it| it.proposed)
+            .chain(advice.protection.map(|it| it.proposed));
+        proposed.run().params().rule_violation().is_none()
             && findings.all(|it| it.is_some_and(|it| it.is_met))
     });
     let violations: Vec<_> = proposals()
@@ -140,7 +147,7 @@ fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
         .filter(|(_, violated)| !violated.is_empty())
         .collect();
     assert!(violations.is_empty(), "{violations:#?}");
-    assert!(proposals().count() >= sweep::hits(30).max(1));
+    assert!(proposals().count() >= sweep::min_hits(30).max(1));
 }
 
 #[test]
@@ -149,7 +156,7 @@ fn the_listed_changes_are_all_changes_and_the_headline_fits_the_verdict() {
         let mut changed = Query::from(advice.query.lock);
         advice.changes().iter().for_each(|it| (it.key.set)(&mut changed, it.value(&proposed.lock)));
         advice.query.with_settings(changed.params) == proposed
-            && (advice.reason == Reason::Holds) == (advice.verdict() == Verdict::Keep)
+            && (advice.reason == Reason::AllMet) == (advice.verdict() == Verdict::Keep)
     });
 }
 
@@ -160,7 +167,10 @@ fn no_lease_is_shortened_unless_the_wait_demands_it() {
     });
     assert_all(shortened, |advice, _| {
         let patient = CheckQuery {
-            needs: advice.query.needs.with(Length::Wait, Some(seconds(48 * 3_600))),
+            requirements: advice
+                .query
+                .requirements
+                .with(RequirementKey::FailoverTime, Some(seconds(48 * 3_600))),
             ..advice.query
         };
         let lease = advice.query.lock.lease.finite();
@@ -173,14 +183,15 @@ fn work_that_outlasts_a_lease_without_renewal_always_fails() {
     let outlasts = |it: &&Advice| {
         let lock = *it.query.run().setup();
         !lock.has_renewals()
-            && lock.longest_work()
+            && lock.max_work_duration()
                 > lock.profile().granted_lease
                     * if lock.profile().lock_delay().is_zero() { 1 } else { 2 }
     };
     let cases: Vec<&Advice> = ADVICE.iter().filter(outlasts).collect();
-    assert!(cases.len() >= sweep::hits(15).max(1));
+    assert!(cases.len() >= sweep::min_hits(15).max(1));
     assert_all(cases.into_iter().map(|it| (it, ())), |advice, ()| {
-        advice.verdict() != Verdict::Keep && advice.row(Need::Work).is_some_and(|it| !it.now.is_met)
+        advice.verdict() != Verdict::Keep
+            && advice.assessment(Requirement::Work).is_some_and(|it| !it.current.is_met)
     });
 }
 
@@ -188,20 +199,23 @@ fn work_that_outlasts_a_lease_without_renewal_always_fails() {
 fn a_harder_need_never_gives_a_milder_verdict() {
     let severity = |it: &Advice| Verdict::ALL.iter().position(|verdict| *verdict == it.verdict());
     let harder = ADVICE.iter().flat_map(|it| {
-        Length::ALL.iter().filter(|length| it.query.asks(**length)).map(move |&length| (it, length))
+        RequirementKey::ALL
+            .iter()
+            .filter(|length| it.query.is_applicable(**length))
+            .map(move |&length| (it, length))
     });
     assert_all(harder.step_by(2), |advice, length| {
-        let value = match (length, advice.query.length(length)) {
-            (Length::Wait, now) => now.unwrap_or(seconds(120)) / 2,
+        let value = match (length, advice.query.required_value(length)) {
+            (RequirementKey::FailoverTime, now) => now.unwrap_or(seconds(120)) / 2,
             (_, now) => now.unwrap_or_default() * 5 / 4 + seconds(1),
         };
         let after = advise(&CheckQuery {
-            needs: advice.query.needs.with(length, Some(value)),
+            requirements: advice.query.requirements.with(length, Some(value)),
             ..advice.query
         });
         // Settings that meet all needs get more margin only if the wait has room for it.
-        let has_lost_room = length == Length::Wait
-            && matches!(advice.reason, Reason::Tight(_))
+        let has_lost_room = length == RequirementKey::FailoverTime
+            && matches!(advice.reason, Reason::LowMargin(_))
             && !after.has_margin;
         severity(&after) >= severity(advice) || has_lost_room && advice.verdict() == Verdict::Change
     });
@@ -215,8 +229,8 @@ fn a_conflict_has_a_way_out_and_each_leads_to_settings() {
             let leads_on = |query: &CheckQuery| {
                 advise(&CheckQuery::parse(&query.print()).0).verdict() != Verdict::Conflict
             };
-            !conflict.ways_out.is_empty()
-                && conflict.ways_out.iter().all(|it| {
+            !conflict.relaxations.is_empty()
+                && conflict.relaxations.iter().all(|it| {
                     leads_on(&it.query) && it.query.lock.storage == advice.query.lock.storage
                 })
         },
@@ -226,27 +240,29 @@ fn a_conflict_has_a_way_out_and_each_leads_to_settings() {
 #[test]
 fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
     assert_all(proposals(), |advice, proposed| {
-        let answer = Answer::of(advice);
-        let lines = answer.steps.iter().flat_map(|it| {
+        let answer = Report::of(advice);
+        let lines = answer.recommendations.iter().flat_map(|it| {
             it.code.iter().filter(|code| !code.old.is_empty()).flat_map(|code| &code.new)
         });
         let diff = lines.map(String::as_str).collect::<Vec<&str>>().join("\n");
         let titles: String =
-            answer.steps.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
-        let program = answer.program.map(|it| it.text).unwrap_or_default();
+            answer.recommendations.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
+        let program = answer.example_code.map(|it| it.text).unwrap_or_default();
         let is_told = advice.changes().into_iter().all(|setting| {
-            let Some(length) = setting.value(&proposed.lock).length() else { return true };
-            let printed = Input::Setting(setting).value(&proposed);
+            let Some(length) = setting.value(&proposed.lock).duration() else { return true };
+            let printed = FormField::Setting(setting).value(&proposed);
             let is_in_code =
                 setting.field.is_none() || diff.contains(&printed) && program.contains(&printed);
             is_in_code
-                && [printed, locksim_view::text::exact(length)]
+                && [printed, locksim_view::text::format_exact(length)]
                     .iter()
                     .any(|it| titles.contains(&format!("to {it}")))
         });
         // A number in the table is rounded to its safe side, by less than a minute.
-        let listed =
-            advice.needs.iter().filter(|it| it.need != Need::Outage || it.now.demanded.is_some());
+        let listed = advice
+            .assessments
+            .iter()
+            .filter(|it| it.requirement != Requirement::Outage || it.current.required.is_some());
         let is_in_table =
             listed.filter_map(|row| Some((row, row.proposed?))).all(|(row, finding)| {
                 let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
@@ -258,9 +274,12 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
                     .iter()
                     .filter_map(|it| it.cells.last())
                     .filter(|it| link.is_some() && it.run == link);
-                cells.filter_map(|it| parse_seconds(&it.text)).any(|shown| {
-                    let (low, high) =
-                        if row.need.is_harm() { (exact, shown) } else { (shown, exact) };
+                cells.filter_map(|it| parse_duration(&it.text)).any(|shown| {
+                    let (low, high) = if row.requirement.is_upper_bound() {
+                        (exact, shown)
+                    } else {
+                        (shown, exact)
+                    };
                     low <= high && high < low + seconds(60)
                 })
             });
@@ -271,14 +290,21 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
 #[test]
 fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
     let failing = proposals().filter_map(|(it, _)| {
-        if let Reason::Fails(need) = it.reason { Some((it, need)) } else { None }
+        if let Reason::Unmet(need) = it.reason { Some((it, need)) } else { None }
     });
     assert_all(
         failing.filter(|(_, need)| {
-            matches!(need, Need::Outage | Need::Wait | Need::Cut | Need::Tries)
+            matches!(
+                need,
+                Requirement::Outage
+                    | Requirement::FailoverTime
+                    | Requirement::Partition
+                    | Requirement::Attempts
+            )
         }),
         |advice, need| {
-            let (answer, finding) = (Answer::of(advice), advice.row(need).expect("it fails").now);
+            let (answer, finding) =
+                (Report::of(advice), advice.assessment(need).expect("it fails").current);
             let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
             let mut cells = answer
                 .rows
@@ -287,7 +313,9 @@ fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
                 .filter(|it| link.is_some() && it.run == link);
             limit.duration.is_err()
                 || cells.any(|it| {
-                    [&answer.headline, &answer.why].iter().any(|text| text.contains(&it.text))
+                    [&answer.headline, &answer.explanation]
+                        .iter()
+                        .any(|text| text.contains(&it.text))
                 })
         },
     );
@@ -297,13 +325,14 @@ fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
 fn the_proposed_picture_has_the_same_fault_and_no_harm() {
     let changed = ADVICE
         .iter()
-        .filter(|it| matches!(it.reason, Reason::Fails(_)))
-        .filter_map(|it| Some((it, it.retrial?)));
+        .filter(|it| matches!(it.reason, Reason::Unmet(_)))
+        .filter_map(|it| Some((it, it.proposed_run?)));
     assert_all(changed, |advice, retrial| {
         let outcome = Outcome::of(*retrial.setup());
         // A leader that is cut off has to step down.
-        let stays = outcome.stepdowns == 0 || advice.reason == Reason::Fails(Need::Cut);
-        retrial.setup().faults == advice.trial.setup().faults
+        let stays =
+            outcome.stepdowns == 0 || advice.reason == Reason::Unmet(Requirement::Partition);
+        retrial.setup().faults == advice.evidence.setup().faults
             && outcome.lost_updates + outcome.duplicates == 0
             && stays
     });
@@ -313,28 +342,33 @@ fn the_proposed_picture_has_the_same_fault_and_no_harm() {
 fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived() {
     let is_short = |it: &CheckQuery| {
         it.run().setup().profile().finite_lease() <= seconds(45)
-            && it.run().setup().longest_work() <= seconds(13)
+            && it.run().setup().max_work_duration() <= seconds(13)
     };
     let searched = std::cell::Cell::new(0);
     assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
         // Without the check at the storage, a lost lock shows. A transaction is also the lock's own connection.
-        let lock = Params { storage: Policy::Any, pool: Pool::Session, ..*proposed.run().params() };
-        let starts =
-            proposed.length(Length::Skew).map_or(lock.starts, |skew| lock.starts.with(B, skew));
+        let lock = Params {
+            storage: StorageCheckKind::Unchecked,
+            pool: PoolMode::Session,
+            ..*proposed.run().params()
+        };
+        let starts = proposed
+            .required_value(RequirementKey::Skew)
+            .map_or(lock.starts, |skew| lock.starts.with(B, skew));
         [
-            (Need::Freeze, &[FaultKind::Pause][..]),
-            (Need::Outage, &[FaultKind::Outage, FaultKind::Refuse]),
+            (Requirement::Pause, &[FaultKind::Pause][..]),
+            (Requirement::Outage, &[FaultKind::Outage, FaultKind::RefusingOutage]),
         ]
         .into_iter()
         .all(|(need, kinds)| {
             let limit = advice
-                .row(need)
+                .assessment(need)
                 .and_then(|it| it.proposed)
                 .expect("it was measured")
                 .limit
                 .duration;
             let bounds = Bounds {
-                property: Property::worst(lock.workload),
+                property: Property::worst_for(lock.workload),
                 max_faults: 1,
                 kinds: FaultKinds::of(kinds),
             };
@@ -343,9 +377,13 @@ fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived
                 .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
             found.counterexample.is_none_or(|it| {
-                !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.length()))
+                !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.duration()))
             })
         })
     });
-    assert!(searched.get() >= sweep::hits(100), "only {} searches were complete", searched.get());
+    assert!(
+        searched.get() >= sweep::min_hits(100),
+        "only {} searches were complete",
+        searched.get()
+    );
 }

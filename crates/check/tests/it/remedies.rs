@@ -3,12 +3,12 @@
 use locksim_analysis::Run;
 use locksim_check::next_step::{NextStep, next_step};
 use locksim_params::Params;
-use locksim_test_support::{linked, run, seconds};
+use locksim_test_support::{run, run_query, seconds};
 
 pub fn remedy(link: &str) -> Option<Params> {
-    match next_step(&Run::of(&linked(link).resolved)) {
+    match next_step(&Run::of(&run_query(link).resolved)) {
         NextStep::Remedy(_, _, run) => Some(*run.params()),
-        NextStep::Begin(..) | NextStep::Grow => None,
+        NextStep::NewRun(..) | NextStep::ExtendFault => None,
     }
 }
 
@@ -28,10 +28,10 @@ fn a_longer_period_is_no_remedy_if_the_gap_grows() {
 
     // With these faults, that period would miss fewer jobs but cause more downtime.
     let link = format!("{overrun}&faults=hang:A:work~0.25,crash:A:155.29");
-    let before = linked(&link);
+    let before = run_query(&link);
     let after = run(Params { every: longer, ..*before.params() });
     assert!(after.outcome.missed < before.outcome.missed);
-    assert!(after.outcome.idle > before.outcome.idle);
+    assert!(after.outcome.downtime > before.outcome.downtime);
     assert!(remedy(&link).is_none_or(|it| it.every == seconds(60)));
 }
 

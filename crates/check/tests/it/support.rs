@@ -1,11 +1,11 @@
 //! Helpers and random inputs for the tests of the checker.
 
 use locksim_check::adviser::{Advice, advise};
-use locksim_check::query::{CheckQuery, Needs, usual_lock};
-use locksim_check::text::Answer;
-use locksim_model::{Duration, Policy, ServiceKind, WorkloadKind};
+use locksim_check::query::{CheckQuery, Requirements, default_lock};
+use locksim_check::text::Report;
+use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::LibraryId;
-use locksim_params::{Params, Pool, Renewal, Resolved, Shutdown};
+use locksim_params::{Params, PoolMode, RenewalChoice, Resolved, ShutdownMode};
 use locksim_test_support::{millis, sample};
 use locksim_view::Resource;
 use proptest::option;
@@ -29,7 +29,7 @@ pub fn proposed(link: &str) -> Resolved {
 
 /// All that the answer says, with plain spaces.
 pub fn said(link: &str) -> String {
-    let answer = serde_json::to_string(&Answer::of(&advice(link))).expect("it has only strings");
+    let answer = serde_json::to_string(&Report::of(&advice(link))).expect("it has only strings");
     answer.replace('\u{a0}', " ")
 }
 
@@ -39,16 +39,16 @@ fn lengths(all: &'static [u64]) -> impl Strategy<Value = Duration> {
 
 /// Random checks. Every library and every bare service has its turn.
 pub fn checks() -> impl Iterator<Item = CheckQuery> {
-    let libraries = LibraryId::ALL.iter().map(|&it| usual_lock(Some(it), it.spec().service));
-    let locks = libraries.chain(ServiceKind::ALL.iter().map(|&it| usual_lock(None, it)));
+    let libraries = LibraryId::ALL.iter().map(|&it| default_lock(Some(it), it.spec().service));
+    let locks = libraries.chain(ServiceKind::ALL.iter().map(|&it| default_lock(None, it)));
     let settings = (
         option::of(lengths(&[2_000, 5_000, 12_000, 20_000, 45_000, 60_000, 120_000])),
         option::weighted(0.3, lengths(&[1_000, 3_000, 8_000])),
         option::weighted(0.3, lengths(&[2_000, 9_000, 25_000])),
         option::weighted(0.3, lengths(&[3_000, 30_000, 90_000])),
-        option::of(select(&[Renewal::On, Renewal::Off][..])),
+        option::of(select(&[RenewalChoice::On, RenewalChoice::Off][..])),
         lengths(&[10_000, 60_000, 300_000, 3_600_000]),
-        (select(WorkloadKind::ALL), select(Policy::ALL), any::<[bool; 3]>()),
+        (select(WorkloadKind::ALL), select(StorageCheckKind::ALL), any::<[bool; 3]>()),
     );
     let needs = (
         option::of(select(Resource::ALL)),
@@ -61,9 +61,10 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
     locks.cycle().zip(sample((settings, needs))).map(|(usual, (settings, needs))| {
         let (lease, interval, deadline, hold, renew, every, (workload, storage, switches)) =
             settings;
-        let (guards, work, freeze, skew, outage, wait) = needs;
+        let (protects, work, pause, skew, outage, failover_time) = needs;
         let own = CheckQuery::of_lock(usual);
-        let workload = if own.workloads().contains(&workload) { workload } else { usual.workload };
+        let workload =
+            if own.supported_workloads().contains(&workload) { workload } else { usual.workload };
         let profile = usual.resolve().setup().profile();
         let has_timing = usual.library.is_none() || usual.deadline.is_some();
         let lock = Params {
@@ -75,9 +76,13 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
                 .filter(|_| usual.library != Some(LibraryId::Laravel))
                 .unwrap_or(usual.renew),
             fence_reads: switches[0],
-            pool: if switches[1] && !profile.has_lease() { Pool::Transaction } else { usual.pool },
+            pool: if switches[1] && !profile.has_lease() {
+                PoolMode::Transaction
+            } else {
+                usual.pool
+            },
             shutdown: if switches[2] && profile.is_timed_by_waiters() {
-                Shutdown::Release
+                ShutdownMode::Release
             } else {
                 usual.shutdown
             },
@@ -86,7 +91,8 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
             storage,
             ..usual
         };
-        let needs = Needs { guards, work: Some(work), freeze, skew, outage, wait };
-        CheckQuery { needs, ..own.with_settings(lock) }
+        let requirements =
+            Requirements { protects, work: Some(work), pause, skew, outage, failover_time };
+        CheckQuery { requirements, ..own.with_settings(lock) }
     })
 }

@@ -3,13 +3,15 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
-use locksim_conformance::clients::{Action, Case, Measurement, Prediction, Timeline, tolerance};
+use locksim_conformance::clients::{
+    Case, ClientAction, Measurement, Prediction, Timeline, tolerance,
+};
 use locksim_conformance::plan;
-use locksim_conformance::sources::Sources;
+use locksim_conformance::sources::ClientSources;
 use locksim_model::limits::{Limit, Limits, covers};
-use locksim_model::{FaultKind, OutageForm, Setup, Start, WorkloadKind};
-use locksim_params::library::Library;
-use locksim_test_support::{A, at, millis, resolved, seconds};
+use locksim_model::{FaultKind, OutageMode, Setup, Start, WorkloadKind};
+use locksim_params::library::LibrarySpec;
+use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
 
 fn cases() -> Vec<Case> {
     serde_json::from_str(include_str!("../../clients.json")).expect("it is in order")
@@ -25,7 +27,7 @@ static COMPARED: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
 });
 
 fn setup(link: &str) -> Setup {
-    *resolved(link).setup()
+    *resolve_query(link).setup()
 }
 
 const HOW_TO_MEND: &str = "run `cargo xtask conformance clients --missing`";
@@ -33,8 +35,8 @@ const HOW_TO_MEND: &str = "run `cargo xtask conformance clients --missing`";
 #[test]
 fn each_library_has_gone_through_all_cases_that_follow_from_its_entry_and_its_limits() {
     let record = cases();
-    let planned = Library::all().flat_map(plan::cases);
-    let lacking = planned.filter(|case| !record.iter().any(|known| known.is_same(case)));
+    let planned = LibrarySpec::all().flat_map(plan::cases);
+    let lacking = planned.filter(|case| !record.iter().any(|known| known.has_same_inputs(case)));
     let lacking: Vec<_> = lacking.map(|case| case.query).collect();
     assert!(lacking.is_empty(), "{HOW_TO_MEND}: {lacking:#?}");
 }
@@ -43,8 +45,8 @@ fn each_library_has_gone_through_all_cases_that_follow_from_its_entry_and_its_li
 fn no_program_has_changed_since_its_cases_were_run() {
     let is_stale = |case: &Case| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let sources = Sources::of(&root, &case.resolved());
-        !case.is_run_with(&sources.expect("the program is there").hash())
+        let sources = ClientSources::of(&root, &case.resolved());
+        !case.has_enough_runs(&sources.expect("the program is there").hash())
     };
     let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
     assert!(stale.is_empty(), "{HOW_TO_MEND}: {stale:#?}");
@@ -54,18 +56,20 @@ fn no_program_has_changed_since_its_cases_were_run() {
 fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_that_the_check_prints()
  {
     let record = cases();
-    for library in Library::all().filter(|it| it.program().is_some()) {
-        let planned = plan::of_advice(library).expect(library.name);
-        let [old, advised] =
-            planned.map(|case| record.iter().find(|it| it.is_same(&case)).expect(HOW_TO_MEND));
+    for library in LibrarySpec::all().filter(|it| it.example_client().is_some()) {
+        let planned = plan::advice_cases(library).expect(library.name);
+        let [old, advised] = planned
+            .map(|case| record.iter().find(|it| it.has_same_inputs(&case)).expect(HOW_TO_MEND));
         assert!(advised.resolved().params().snippet().is_some(), "{}", advised.query);
         for (case, passes) in [(old, false), (advised, true)] {
             let setup = *case.resolved().setup();
             let has_crash = setup.faults.iter().any(|it| it.kind == FaultKind::Crash);
-            let is_fine = |real: &Timeline| match real.time(('B', Action::Acquires)) {
+            let is_fine = |real: &Timeline| match real.time_of(('B', ClientAction::Acquires)) {
                 next if has_crash => next.is_some(),
-                next if setup.workload.kind().repeats() => next.is_none() && real.is_kept(),
-                next => next.is_some() && real.is_kept(),
+                next if setup.workload.kind().repeats() => {
+                    next.is_none() && real.holder_kept_lock()
+                }
+                next => next.is_some() && real.holder_kept_lock(),
             };
             let real: Vec<bool> =
                 case.runs.iter().flat_map(|run| &run.timeline).map(is_fine).collect();
@@ -85,18 +89,18 @@ fn the_version_of_each_entry_is_the_one_that_ran() {
         else {
             continue;
         };
-        assert!(run.programs.contains(library.version), "{}: {}", library.name, run.programs);
+        assert!(run.versions.contains(library.version), "{}: {}", library.name, run.versions);
     }
 }
 
 #[test]
 fn each_message_of_an_entry_is_in_the_output_of_a_real_run() {
     let record = cases();
-    for library in Library::all() {
+    for library in LibrarySpec::all() {
         let own =
             || record.iter().filter(|case| case.resolved().params().library() == Some(library));
         for message in library.messages {
-            assert!(own().any(|case| case.line_with(message).is_some()), "{}", message.text);
+            assert!(own().any(|case| case.find_log_line(message).is_some()), "{}", message.text);
         }
     }
 }
@@ -117,7 +121,7 @@ fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() 
     for (case, model) in COMPARED.iter() {
         for (number, run) in (1..).zip(&case.runs).filter(|(_, run)| !model.agrees_with(run)) {
             lines.push(format!("{}, run {number}", case.query));
-            lines.extend(model.table(run).iter().map(|line| format!("  {line}")));
+            lines.extend(model.comparison_lines(run).iter().map(|line| format!("  {line}")));
         }
     }
     insta::assert_snapshot!("known_differences", lines.join("\n"));
@@ -132,18 +136,21 @@ fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
         let limits = std::cell::LazyCell::new(|| Limits::of(&setup));
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
-            let stays = |limit: Limit| real.is_kept() || !covers(limit.duration, fault.length());
+            let stays =
+                |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
             let holds = match fault.kind {
-                FaultKind::Crash | FaultKind::Stop | FaultKind::Partition => {
-                    let next = real.time(('B', Action::Acquires)).unwrap_or(case.seconds * 1_000);
-                    let wait =
-                        at(next).since(start).saturating_sub(tolerance(setup.workload.kind()));
+                FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition => {
+                    let next =
+                        real.time_of(('B', ClientAction::Acquires)).unwrap_or(case.seconds * 1_000);
+                    let wait = at_millis(next)
+                        .since(start)
+                        .saturating_sub(tolerance(setup.workload.kind()));
                     fault.target.client() != Some(A) || covers(limits.failover.duration, wait)
                 }
                 FaultKind::Pause => stays(limits.pause),
-                FaultKind::Outage => stays(limits.outage(OutageForm::Hang)),
-                FaultKind::Refuse => stays(limits.outage(OutageForm::Refuse)),
-                FaultKind::Forget => stays(limits.outage(OutageForm::Forget)),
+                FaultKind::Outage => stays(limits.outage(OutageMode::Hang)),
+                FaultKind::RefusingOutage => stays(limits.outage(OutageMode::Refuse)),
+                FaultKind::StateLossOutage => stays(limits.outage(OutageMode::LoseState)),
                 // The limits say nothing about other faults.
                 _ => true,
             };
@@ -176,20 +183,20 @@ fn a_run_differs_if_something_is_early_or_late_or_missing_or_added() {
     let link = "service=postgres&work=9&latency=0&scenario=custom&faults=crash:A:2";
     let model = Prediction::of(&setup(link), 5);
     let agrees = |rest: &[_]| {
-        let log = [&[(0, ('A', Action::Acquires))], rest].concat();
+        let log = [&[(0, ('A', ClientAction::Acquires))], rest].concat();
         let timeline = Ok(Timeline::of(WorkloadKind::Update, log));
         model.agrees_with(&Measurement {
             date: String::new(),
-            programs: String::new(),
+            versions: String::new(),
             hash: None,
             messages: Vec::new(),
-            stall: 0,
+            max_stall_ms: 0,
             timeline,
         })
     };
-    let takeover = |at| (at, ('B', Action::Acquires));
+    let takeover = |at| (at, ('B', ClientAction::Acquires));
     let verdicts = [1_499, 1_500, 2_500, 2_501].map(|at| agrees(&[takeover(at)]));
     assert_eq!(verdicts, [false, true, true, false]);
     assert!(!agrees(&[]));
-    assert!(!agrees(&[takeover(2_000), (2_100, ('A', Action::Writes))]));
+    assert!(!agrees(&[takeover(2_000), (2_100, ('A', ClientAction::Writes))]));
 }

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use locksim_conformance::clients::Variant;
+use locksim_conformance::clients::SpecialCondition;
 use locksim_model::{FaultKind, ServiceKind};
 use locksim_params::Resolved;
 use tokio::sync::OnceCell;
@@ -13,10 +13,10 @@ use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 use crate::servers::kubernetes::{self, Kubernetes};
 use crate::servers::postgres::Postgres;
-use crate::servers::{Needs, Program, Servers, consul};
+use crate::servers::{ServerProcess, ServerSpec, Servers, consul};
 
 /// How far a replica of Redis is behind.
-const LAG: Duration = Duration::from_millis(300);
+const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
 /// Servers that all runs use. The API server is slow to start, and ends no lease by itself, so a
 /// proxy can stand for any of its faults.
@@ -26,7 +26,7 @@ pub struct SharedServers(OnceCell<(Kubernetes, SocketAddr)>);
 /// Running servers. They end when this is dropped.
 pub enum Backend {
     Kubernetes(SocketAddr),
-    Consul { _server: Box<Program>, address: SocketAddr },
+    Consul { _server: Box<ServerProcess>, address: SocketAddr },
     Postgres(Box<Postgres>),
     Other(Box<Servers>),
 }
@@ -37,7 +37,7 @@ impl Backend {
         [whole, own]: [&Sandbox; 2],
         shared: &SharedServers,
         resolved: &Resolved,
-        variant: Option<Variant>,
+        variant: Option<SpecialCondition>,
     ) -> Result<Backend> {
         let fails_over = resolved.setup().faults.iter().any(|it| it.kind == FaultKind::Failover);
         Ok(match resolved.setup().service.kind() {
@@ -63,8 +63,9 @@ impl Backend {
             | ServiceKind::Redis
             | ServiceKind::Redlock
             | ServiceKind::Chubby => {
-                let has_replica = fails_over || variant == Some(Variant::HangingReplica);
-                let needs = Needs::without_cluster(resolved, has_replica.then_some(LAG));
+                let has_replica = fails_over || variant == Some(SpecialCondition::HangingReplica);
+                let needs =
+                    ServerSpec::without_cluster(resolved, has_replica.then_some(REPLICATION_LAG));
                 Backend::Other(Servers::start(own, needs).await?.into())
             }
         })
@@ -86,9 +87,9 @@ impl Backend {
     }
 
     /// The processes of servers that can be killed and started again.
-    pub fn programs(&mut self) -> Result<Vec<&mut Program>> {
+    pub fn processes(&mut self) -> Result<Vec<&mut ServerProcess>> {
         let Backend::Other(servers) = self else { bail!("this server cannot restart") };
-        Ok(servers.programs())
+        Ok(servers.processes())
     }
 
     /// Ends the primary. Returns the address of the new one.

@@ -6,24 +6,24 @@ use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, ensure};
-use locksim_conformance::sources::Sources;
+use locksim_conformance::sources::ClientSources;
 use locksim_params::library::Language;
 use tokio::process::Command;
 
 use crate::sandbox::Sandbox;
-use crate::servers::complete;
+use crate::servers::run_to_completion;
 
 /// What is built stays here for the next time.
-const CACHE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/programs");
+const CACHE_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/programs");
 
 /// Debian's own Python, which every user can run.
 const PYTHON: &str = "/usr/bin/python3";
 
-const COPY_DEPENDENCIES: &str =
+const COPY_DEPENDENCIES_GOAL: &str =
     "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
 
 /// A JVM starts hundreds of times, and has little to do.
-const JVM: [&str; 6] = [
+const JVM_OPTIONS: [&str; 6] = [
     "-Xmx64m",
     "-XX:+UseSerialGC",
     "-XX:TieredStopAtLevel=1",
@@ -44,44 +44,51 @@ pub struct Build {
 
 /// The programs that are built, by the hashes of their sources.
 #[derive(Default)]
-pub struct Builds {
+pub struct BuildCache {
     built: BTreeMap<String, Build>,
     /// For a folder of the cache, its copy in the sandbox.
     copies: BTreeMap<PathBuf, PathBuf>,
 }
 
-impl Builds {
+impl BuildCache {
     /// Builds a program, unless that was done before.
-    pub async fn provide(&mut self, sandbox: &Sandbox, sources: &Sources) -> Result<Build> {
+    pub async fn get_or_build(
+        &mut self,
+        sandbox: &Sandbox,
+        sources: &ClientSources,
+    ) -> Result<Build> {
         let (hash, language) = (sources.hash(), sources.language);
         if let Some(build) = self.built.get(&hash) {
             return Ok(build.clone());
         }
-        let mut dependencies = install(sources).await?;
+        let mut dependencies = install_dependencies(sources).await?;
         let mut folder =
-            cached(sources, async |it| compile(language, it, &dependencies).await).await?;
+            cached_dir(sources, async |it| compile(language, it, &dependencies).await).await?;
         if language == Language::Python {
             // It does not run as root, and may not be allowed into the project's folder.
-            dependencies = self.copy(sandbox, dependencies).await?;
-            folder = self.copy(sandbox, folder).await?;
+            dependencies = self.copy_to_sandbox(sandbox, dependencies).await?;
+            folder = self.copy_to_sandbox(sandbox, folder).await?;
         }
         let build = Build { hash: hash.clone(), language, folder, dependencies };
         Ok(self.built.entry(hash).or_insert(build).clone())
     }
 
-    async fn copy(&mut self, sandbox: &Sandbox, folder: PathBuf) -> Result<PathBuf> {
+    async fn copy_to_sandbox(&mut self, sandbox: &Sandbox, folder: PathBuf) -> Result<PathBuf> {
         if let Some(copy) = self.copies.get(&folder) {
             return Ok(copy.clone());
         }
-        let copy = sandbox.folder("program")?;
-        complete(Command::new("cp").arg("-aT").args([&folder, &copy])).await?;
+        let copy = sandbox.create_dir("program")?;
+        run_to_completion(Command::new("cp").arg("-aT").args([&folder, &copy])).await?;
         Ok(self.copies.entry(folder).or_insert(copy).clone())
     }
 }
 
 /// The folder of the cache with some files, after `make` has worked in it once.
-async fn cached(sources: &Sources, make: impl AsyncFnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
-    let folder = Path::new(CACHE).join(sources.hash());
+async fn cached_dir(
+    sources: &ClientSources,
+    make: impl AsyncFnOnce(&Path) -> Result<()>,
+) -> Result<PathBuf> {
+    let folder = Path::new(CACHE_DIR).join(sources.hash());
     if !folder.exists() {
         // A build that was interrupted must not pass for a complete one.
         let draft = folder.with_extension("draft");
@@ -98,11 +105,11 @@ async fn cached(sources: &Sources, make: impl AsyncFnOnce(&Path) -> Result<()>) 
 }
 
 /// The folder with the packages that the manifest of a program pins.
-async fn install(sources: &Sources) -> Result<PathBuf> {
+async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     let (manifests, program, arguments): (&[&str], _, &[&str]) = match sources.language {
         Language::Go => (&["go.mod", "go.sum"], "go", &["mod", "download"]),
         Language::Java => {
-            (&["pom.xml"], "mvn", &["-q", "-B", COPY_DEPENDENCIES, "-DoutputDirectory=."])
+            (&["pom.xml"], "mvn", &["-q", "-B", COPY_DEPENDENCIES_GOAL, "-DoutputDirectory=."])
         }
         Language::JavaScript => (&["package.json", "package-lock.json"], "npm", &["ci"]),
         Language::Python => (
@@ -117,8 +124,8 @@ async fn install(sources: &Sources) -> Result<PathBuf> {
         "this program needs Go 1.21 or later: https://go.dev/dl"
     );
     manifest.files.retain(|name, _| manifests.contains(&name.as_str()));
-    cached(&manifest, async |it| {
-        complete(Command::new(program).args(arguments).current_dir(it)).await
+    cached_dir(&manifest, async |it| {
+        run_to_completion(Command::new(program).args(arguments).current_dir(it)).await
     })
     .await
 }
@@ -133,12 +140,12 @@ async fn compile(language: Language, folder: &Path, dependencies: &Path) -> Resu
     match language {
         Language::Go => {
             let build = ["build", "-buildvcs=false", "-ldflags=-s -w", "-o", "main"];
-            complete(Command::new("go").args(build).current_dir(folder)).await
+            run_to_completion(Command::new("go").args(build).current_dir(folder)).await
         }
         Language::Java => {
             let mut javac = Command::new("javac");
             javac.arg("-cp").arg(dependencies.join("*")).args(["Main.java", "Harness.java"]);
-            complete(javac.current_dir(folder)).await
+            run_to_completion(javac.current_dir(folder)).await
         }
         Language::JavaScript => {
             Ok(symlink(dependencies.join("node_modules"), folder.join("node_modules"))?)
@@ -156,7 +163,7 @@ impl Build {
             Language::Java => sandbox.command("java"),
             Language::JavaScript => sandbox.command("node"),
             // Patroni starts PostgreSQL, which refuses to run as root.
-            Language::Python if is_library => sandbox.unprivileged(PYTHON, place)?,
+            Language::Python if is_library => sandbox.unprivileged_command(PYTHON, place)?,
             // Our own script may need root for its packet filter.
             Language::Python => sandbox.command(PYTHON),
         };
@@ -164,7 +171,7 @@ impl Build {
             Language::Go => &mut command,
             Language::Java => {
                 let path = std::env::join_paths([folder, &dependencies.join("*")])?;
-                command.args(JVM).arg("-cp").arg(path).arg("Main")
+                command.args(JVM_OPTIONS).arg("-cp").arg(path).arg("Main")
             }
             Language::JavaScript => command.arg(folder.join("main.mjs")),
             Language::Python => command

@@ -13,30 +13,30 @@ use std::{fs, thread};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use backend::SharedServers;
-use build::{Build, Builds};
+use build::{Build, BuildCache};
 use futures::stream::{self, StreamExt as _};
-use locksim_conformance::clients::{self, Case, Measurement, Prediction, REPEAT};
+use locksim_conformance::clients::{self, Case, Measurement, Prediction, RUNS_PER_CASE};
 use locksim_conformance::plan;
-use locksim_conformance::sources::Sources;
+use locksim_conformance::sources::ClientSources;
 use locksim_params::Keyword;
-use locksim_params::library::Library;
+use locksim_params::library::LibrarySpec;
 use run::Trial;
 use tokio::sync::Semaphore;
 
 use crate::sandbox::Sandbox;
 
-const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
+const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+const RECORD_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
 
 /// How many runs go on at once. Most of the time they wait.
-const AT_ONCE: usize = 24;
+const MAX_CONCURRENT_RUNS: usize = 24;
 
 /// How many of them start their programs at once. More would disturb the runs that go on.
-const STARTING: usize = 2;
+const MAX_CONCURRENT_STARTS: usize = 2;
 
 /// Which cases are run.
 #[derive(clap::Args)]
-pub struct Selection {
+pub struct CaseSelection {
     /// Only these libraries, or our own scripts for `consul` and `postgres`.
     clients: Vec<String>,
     /// Only the cases that lack runs with their present program.
@@ -55,20 +55,21 @@ pub struct Selection {
 /// # Errors
 ///
 /// If a program does not start, or a run differs from the model in a case without an explanation.
-pub async fn run(selection: Selection) -> Result<()> {
-    let (record, sandbox) = (record()?, &Sandbox::new()?);
+pub async fn run(selection: CaseSelection) -> Result<()> {
+    let (record, sandbox) = (load_record()?, &Sandbox::new()?);
     let is_kept = !selection.sample && selection.only.is_none();
-    let (mut builds, mut chosen) = (Builds::default(), Vec::new());
-    for (place, case) in selection.choose(&record)? {
-        let sources = Sources::of(Path::new(ROOT), &crate::claims::read(&case.query)?)?;
-        if !selection.missing || !case.is_run_with(&sources.hash()) {
-            chosen.push((place, case.clone(), builds.provide(sandbox, &sources).await?));
+    let (mut builds, mut chosen) = (BuildCache::default(), Vec::new());
+    for (place, case) in selection.select(&record)? {
+        let sources =
+            ClientSources::of(Path::new(PROJECT_ROOT), &crate::claims::parse_query(&case.query)?)?;
+        if !selection.missing || !case.has_enough_runs(&sources.hash()) {
+            chosen.push((place, case.clone(), builds.get_or_build(sandbox, &sources).await?));
         }
     }
     // Judging a run takes long enough to disturb the others.
     let (results, received) = mpsc::channel();
-    let judge = thread::spawn(move || judge(record, &received, is_kept));
-    let (starting, shared) = (&Semaphore::new(STARTING), &SharedServers::default());
+    let judge = thread::spawn(move || evaluate_runs(record, &received, is_kept));
+    let (starting, shared) = (&Semaphore::new(MAX_CONCURRENT_STARTS), &SharedServers::default());
     let measure = |(place, case, build): &(usize, Case, Build)| {
         let (place, case, build) = (*place, case.clone(), build.clone());
         async move {
@@ -78,9 +79,9 @@ pub async fn run(selection: Selection) -> Result<()> {
             anyhow::Ok((place, trial.context(case.query.clone())?.measure().await))
         }
     };
-    let rounds = 0..if is_kept { REPEAT } else { 1 };
-    let mut runs =
-        stream::iter(rounds.flat_map(|_| &chosen).map(measure)).buffer_unordered(AT_ONCE);
+    let rounds = 0..if is_kept { RUNS_PER_CASE } else { 1 };
+    let mut runs = stream::iter(rounds.flat_map(|_| &chosen).map(measure))
+        .buffer_unordered(MAX_CONCURRENT_RUNS);
     let mut unstarted = 0;
     while let Some(run) = runs.next().await {
         match run {
@@ -99,14 +100,16 @@ pub async fn run(selection: Selection) -> Result<()> {
 }
 
 /// The record, with the present cases of each library first. Those that were added by hand follow.
-fn record() -> Result<Vec<Case>> {
+fn load_record() -> Result<Vec<Case>> {
     let mut known: Vec<Case> =
-        serde_json::from_slice(&fs::read(RECORD)?).context("clients.json is not in order")?;
+        serde_json::from_slice(&fs::read(RECORD_PATH)?).context("clients.json is not in order")?;
     let mut record = Vec::new();
-    for library in Library::all() {
+    for library in LibrarySpec::all() {
         for case in plan::cases(library) {
-            let old =
-                known.iter().position(|it| it.is_same(&case)).map(|place| known.remove(place));
+            let old = known
+                .iter()
+                .position(|it| it.has_same_inputs(&case))
+                .map(|place| known.remove(place));
             record.push(match old {
                 Some(old) => Case { group: case.group, title: case.title, ..old },
                 None => case,
@@ -123,12 +126,12 @@ fn client_of(case: &Case) -> &'static str {
     resolved
         .params()
         .library
-        .map_or(resolved.setup().service.kind().word(), |library| library.word())
+        .map_or(resolved.setup().service.kind().keyword(), |library| library.keyword())
 }
 
-impl Selection {
+impl CaseSelection {
     /// The cases to run, each with its place in the record.
-    fn choose<'a>(&self, record: &'a [Case]) -> Result<Vec<(usize, &'a Case)>> {
+    fn select<'a>(&self, record: &'a [Case]) -> Result<Vec<(usize, &'a Case)>> {
         let mut known: Vec<_> = record.iter().map(client_of).collect();
         known.sort_unstable();
         known.dedup();
@@ -153,13 +156,14 @@ impl Selection {
 }
 
 /// Compares each run with the model, and keeps it. Returns how many differ without an explanation.
-fn judge(
+fn evaluate_runs(
     mut record: Vec<Case>,
     runs: &mpsc::Receiver<(usize, Measurement)>,
     keeps: bool,
 ) -> Result<usize> {
-    let save =
-        |record: &[Case]| if keeps { fs::write(RECORD, clients::print(record)?) } else { Ok(()) };
+    let save = |record: &[Case]| {
+        if keeps { fs::write(RECORD_PATH, clients::to_json(record)?) } else { Ok(()) }
+    };
     save(&record)?;
     let mut unexplained = 0;
     for (place, run) in runs {
@@ -169,11 +173,11 @@ fn judge(
         println!("{} {}", if agrees { "agrees " } else { "DIFFERS" }, case.query);
         if !agrees {
             println!("    {}, {}", case.group, case.title);
-            model.table(&run).iter().for_each(|line| println!("    {line}"));
+            model.comparison_lines(&run).iter().for_each(|line| println!("    {line}"));
         }
         run.messages.iter().for_each(|line| println!("    > {line}"));
         // An explanation of a difference that has been mended does not excuse a new one.
-        let is_known = case.runs.iter().rev().take(REPEAT).any(|it| !model.agrees_with(it));
+        let is_known = case.runs.iter().rev().take(RUNS_PER_CASE).any(|it| !model.agrees_with(it));
         unexplained += usize::from(!(agrees || is_known && case.explanation.is_some()));
         case.runs.push(run);
         save(&record)?;

@@ -7,7 +7,7 @@ use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use locksim_conformance::clients::{Action, Case, Milestone, Variant};
+use locksim_conformance::clients::{Case, ClientAction, Milestone, SpecialCondition};
 use locksim_model::{self, ClientId, Extent, FaultKind, Protocol, Target};
 use locksim_params::Resolved;
 use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
@@ -19,47 +19,48 @@ use tokio::time::{sleep, timeout};
 use super::backend::Backend;
 use super::build::Build;
 use crate::proxy::Proxy;
-use crate::sandbox::{Sandbox, inhabitants};
-use crate::servers::START;
-use crate::time::{Stamp, real};
+use crate::sandbox::{Sandbox, processes_in};
+use crate::servers::STARTUP_TIMEOUT;
+use crate::time::{Timestamp, to_std};
 
 /// Where clients report what they do.
-pub type Log = UnboundedSender<(Stamp, Milestone)>;
+pub type MilestoneSender = UnboundedSender<(Timestamp, Milestone)>;
 
 /// A client. Its processes end when this is dropped.
-pub struct Script {
+pub struct ExampleProcess {
     child: Child,
     group: Pid,
     folder: PathBuf,
     /// Lets it ask for the lock, unless it is still busy with the last time.
-    pub asks: UnboundedSender<()>,
+    pub acquire_trigger: UnboundedSender<()>,
     /// Its way to each server.
     pub proxies: Vec<Proxy>,
     /// Server and client, with their versions.
-    pub programs: String,
+    pub versions: String,
 }
 
-impl Script {
+impl ExampleProcess {
     /// Starts a client, and waits until it is ready to ask for the lock.
     pub async fn start(
         sandbox: &Sandbox,
         case: &Case,
         build: &Build,
         backend: &Backend,
-        name: ClientId,
+        client: ClientId,
         lock: &str,
-        log: Log,
-    ) -> Result<Script> {
-        let (resolved, folder) = (case.resolved(), sandbox.folder("client")?);
+        log: MilestoneSender,
+    ) -> Result<ExampleProcess> {
+        let (resolved, folder) = (case.resolved(), sandbox.create_dir("client")?);
         let mut proxies = Vec::new();
         for server in backend.addresses() {
             proxies.push(
-                Proxy::open(sandbox.address(), server, real(resolved.setup().latency)).await?,
+                Proxy::open(sandbox.allocate_address(), server, to_std(resolved.setup().latency))
+                    .await?,
             );
         }
         let mut child = build
             .command(sandbox, &folder, resolved.params().library().is_some())?
-            .envs(environment(case, name, backend, &proxies))
+            .envs(environment(case, client, backend, &proxies))
             .env("LOCK_NAME", lock)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -71,14 +72,21 @@ impl Script {
         let pipes = child.stdin.take().zip(child.stdout.take());
         let (group, (input, output)) = group.zip(pipes).context("a client ended at once")?;
         let mut lines = BufReader::new(output).lines();
-        let first = timeout(START, lines.next_line()).await.unwrap_or(Ok(None))?;
-        let (asks, asked) = mpsc::unbounded_channel();
-        let mut script = Script { child, group, folder, asks, proxies, programs: String::new() };
-        script.programs = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
-            .with_context(|| format!("{name} is not ready: {}", script.last_line()))?
+        let first = timeout(STARTUP_TIMEOUT, lines.next_line()).await.unwrap_or(Ok(None))?;
+        let (acquire_trigger, triggers) = mpsc::unbounded_channel();
+        let mut script = ExampleProcess {
+            child,
+            group,
+            folder,
+            acquire_trigger,
+            proxies,
+            versions: String::new(),
+        };
+        script.versions = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
+            .with_context(|| format!("{client} is not ready: {}", script.last_line()))?
             .into();
-        let on_miss = Miss::of(&resolved, case.variant);
-        tokio::spawn(Conversation { name, input, lines, asked, on_miss, log }.hold());
+        let on_not_acquired = NotAcquiredPolicy::of(&resolved, case.condition);
+        tokio::spawn(ClientDriver { client, input, lines, triggers, on_not_acquired, log }.run());
         Ok(script)
     }
 
@@ -88,7 +96,7 @@ impl Script {
         // Patroni's PostgreSQL leaves the group. It ends at once on SIGQUIT too, and then leaves no
         // shared memory behind.
         let signal = if signal == Signal::KILL { Signal::QUIT } else { signal };
-        for process in inhabitants(&self.folder) {
+        for process in processes_in(&self.folder) {
             if getpgid(Some(process)).is_ok_and(|group| group != self.group) {
                 // It may have ended meanwhile.
                 let _ = kill_process(process, signal);
@@ -106,7 +114,7 @@ impl Script {
 
     /// A program that has failed must not pass for a client that waits. A signal may end it only if
     /// it `is_ended` by a fault of the case.
-    pub fn require_no_failure(&mut self, is_ended: bool) -> Result<()> {
+    pub fn ensure_not_failed(&mut self, is_ended: bool) -> Result<()> {
         let is_fine = |status: ExitStatus| status.success() || is_ended && status.code().is_none();
         ensure!(
             self.child.try_wait()?.is_none_or(is_fine),
@@ -126,7 +134,7 @@ impl Script {
     }
 }
 
-impl Drop for Script {
+impl Drop for ExampleProcess {
     fn drop(&mut self) {
         // It may have ended by itself.
         let _ = self.signal(Signal::KILL);
@@ -140,23 +148,24 @@ fn environment(
     proxies: &[Proxy],
 ) -> Vec<(&'static str, String)> {
     let resolved = case.resolved();
-    let seconds = |length: locksim_model::Duration| real(length).as_secs_f64().to_string();
+    let seconds = |length: locksim_model::Duration| to_std(length).as_secs_f64().to_string();
     let list =
         |all: Vec<SocketAddr>| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
     let servers = list(proxies.iter().map(Proxy::address).collect());
-    let variant = case.variant.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
+    let variant =
+        case.condition.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
     let skew = resolved.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
-        (FaultKind::Jump, Extent::By(by)) if fault.target == Target::Client(name) => {
+        (FaultKind::ClockJump, Extent::By(by)) if fault.target == Target::Client(name) => {
             Some(seconds(by))
         }
         _ => None,
     });
-    let replica = backend.replica().filter(|_| case.variant.is_some());
+    let replica = backend.replica().filter(|_| case.condition.is_some());
     let all = [
-        ("LOCK_USAGE", case.usage.clone()),
+        ("LOCK_USAGE", case.variant_name.clone()),
         ("LOCK_CLIENT", Some(name.to_string())),
         ("LOCK_SERVERS", Some(servers)),
-        ("LOCK_WORK", Some(seconds(resolved.setup().longest_work()))),
+        ("LOCK_WORK", Some(seconds(resolved.setup().max_work_duration()))),
         ("LOCK_LEADS", Some(resolved.setup().workload.kind().is_leader().to_string())),
         ("LOCK_SKEW", skew),
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
@@ -170,67 +179,67 @@ fn environment(
 
 /// What follows a call that ends without the lock.
 #[derive(Clone, Copy)]
-enum Miss {
-    Report(Action),
+enum NotAcquiredPolicy {
+    Report(ClientAction),
     /// The library has no limit to its tries, but throws in an outage. Its caller tries again.
-    AskAgain,
+    Retry,
     Ignore,
 }
 
-impl Miss {
-    fn of(resolved: &Resolved, variant: Option<Variant>) -> Miss {
+impl NotAcquiredPolicy {
+    fn of(resolved: &Resolved, variant: Option<SpecialCondition>) -> NotAcquiredPolicy {
         if resolved.setup().workload.kind().is_scheduled() {
-            Miss::Report(Action::Skips)
+            NotAcquiredPolicy::Report(ClientAction::Skips)
         } else if resolved.setup().profile().max_attempts().is_some()
-            || variant == Some(Variant::HangingReplica)
+            || variant == Some(SpecialCondition::HangingReplica)
         {
-            Miss::Report(Action::GivesUp)
+            NotAcquiredPolicy::Report(ClientAction::StopsWaiting)
         } else if resolved.setup().workload.kind().is_leader()
             || matches!(resolved.setup().profile().protocol, Protocol::Keys(_))
         {
-            Miss::AskAgain
+            NotAcquiredPolicy::Retry
         } else {
-            Miss::Ignore
+            NotAcquiredPolicy::Ignore
         }
     }
 }
 
 /// Tells a program when to ask for the lock, and passes on what it says.
-struct Conversation {
-    name: ClientId,
+struct ClientDriver {
+    client: ClientId,
     input: ChildStdin,
     lines: Lines<BufReader<ChildStdout>>,
-    asked: UnboundedReceiver<()>,
-    on_miss: Miss,
-    log: Log,
+    triggers: UnboundedReceiver<()>,
+    on_not_acquired: NotAcquiredPolicy,
+    log: MilestoneSender,
 }
 
-impl Conversation {
+impl ClientDriver {
     /// Goes on until the program or the run ends.
-    async fn hold(mut self) -> Option<()> {
+    async fn run(mut self) -> Option<()> {
         loop {
-            self.asked.recv().await?;
-            let due = Stamp::now();
-            while !self.call().await? {
-                match self.on_miss {
-                    Miss::AskAgain => sleep(Duration::from_millis(100)).await,
-                    Miss::Report(action) => {
+            self.triggers.recv().await?;
+            let due = Timestamp::now();
+            while !self.run_attempt().await? {
+                match self.on_not_acquired {
+                    NotAcquiredPolicy::Retry => sleep(Duration::from_millis(100)).await,
+                    NotAcquiredPolicy::Report(action) => {
                         self.report(
-                            if action == Action::Skips { due } else { Stamp::now() },
+                            if action == ClientAction::Skips { due } else { Timestamp::now() },
                             action,
                         )?;
                         break;
                     }
-                    Miss::Ignore => break,
+                    NotAcquiredPolicy::Ignore => break,
                 }
             }
             // A timer that fires during a job starts no other one.
-            while self.asked.try_recv().is_ok() {}
+            while self.triggers.try_recv().is_ok() {}
         }
     }
 
     /// Returns whether the program got the lock.
-    async fn call(&mut self) -> Option<bool> {
+    async fn run_attempt(&mut self) -> Option<bool> {
         self.input.write_all(b"\n").await.ok()?;
         let mut had_lock = false;
         loop {
@@ -239,14 +248,14 @@ impl Conversation {
                 return Some(had_lock);
             }
             // `consul lock` prints lines of its own, too.
-            if let Ok(action) = serde_json::from_value::<Action>(line.into()) {
-                had_lock |= action == Action::Acquires;
-                self.report(Stamp::now(), action)?;
+            if let Ok(action) = serde_json::from_value::<ClientAction>(line.into()) {
+                had_lock |= action == ClientAction::Acquires;
+                self.report(Timestamp::now(), action)?;
             }
         }
     }
 
-    fn report(&self, at: Stamp, action: Action) -> Option<()> {
-        self.log.send((at, (self.name.letter(), action))).ok()
+    fn report(&self, at: Timestamp, action: ClientAction) -> Option<()> {
+        self.log.send((at, (self.client.letter(), action))).ok()
     }
 }

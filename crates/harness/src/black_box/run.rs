@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
-use locksim_conformance::clients::{Action, Case, Measurement, Milestone, Timeline, Variant};
+use locksim_conformance::clients::{
+    Case, ClientAction, Measurement, Milestone, SpecialCondition, Timeline,
+};
 use locksim_model::{ClientId, Time};
 use locksim_params::Resolved;
 use rustix::process::Signal;
@@ -12,27 +14,27 @@ use tokio::time::{sleep, timeout};
 
 use super::backend::{Backend, SharedServers};
 use super::build::Build;
-use super::process::Script;
+use super::process::ExampleProcess;
 use super::schedule::{self, Operation};
-use crate::run::Stalls;
+use crate::run::StallDetector;
 use crate::sandbox::Sandbox;
-use crate::servers::START;
-use crate::time::{Stamp, real, sleep_until};
+use crate::servers::STARTUP_TIMEOUT;
+use crate::time::{Timestamp, sleep_until, to_std};
 
 const A: ClientId = ClientId::A;
 
 /// So much of a line with a message is kept.
-const LONGEST_MESSAGE: usize = 100;
+const MAX_MESSAGE_CHARS: usize = 100;
 
 /// A run whose servers and clients are ready.
 pub struct Trial<'a> {
     case: &'a Case,
     build: &'a Build,
     resolved: Resolved,
-    clients: Vec<Script>,
+    clients: Vec<ExampleProcess>,
     backend: Backend,
     sandbox: Sandbox,
-    log: mpsc::UnboundedReceiver<(Stamp, Milestone)>,
+    log: mpsc::UnboundedReceiver<(Timestamp, Milestone)>,
 }
 
 impl<'a> Trial<'a> {
@@ -43,15 +45,17 @@ impl<'a> Trial<'a> {
         case: &'a Case,
         build: &'a Build,
     ) -> Result<Trial<'a>> {
-        let (resolved, sandbox) = (case.resolved(), whole.part()?);
-        let starting = Backend::start([whole, &sandbox], shared, &resolved, case.variant);
-        let backend = timeout(START, starting).await.context("the server does not answer")??;
+        let (resolved, sandbox) = (case.resolved(), whole.create_child()?);
+        let starting = Backend::start([whole, &sandbox], shared, &resolved, case.condition);
+        let backend =
+            timeout(STARTUP_TIMEOUT, starting).await.context("the server does not answer")??;
         let lock = format!("lock-{:x}", fastrand::u64(..));
         let (sender, log) = mpsc::unbounded_channel();
         let mut clients = Vec::new();
         for name in resolved.setup().client_ids() {
             clients.push(
-                Script::start(&sandbox, case, build, &backend, name, &lock, sender.clone()).await?,
+                ExampleProcess::start(&sandbox, case, build, &backend, name, &lock, sender.clone())
+                    .await?,
             );
         }
         Ok(Trial { case, build, resolved, clients, backend, sandbox, log })
@@ -59,10 +63,10 @@ impl<'a> Trial<'a> {
 
     /// Carries the run out. From here on it counts, whatever goes wrong.
     pub async fn measure(mut self) -> Measurement {
-        let stalls = Stalls::watch();
-        let mut timeline = self.watch().await;
-        let (stall, messages) = (stalls.longest().as_millis() as u64, self.messages());
-        let programs = self.clients[A.index()].programs.clone();
+        let stalls = StallDetector::start();
+        let mut timeline = self.record_timeline().await;
+        let (max_stall_ms, messages) = (stalls.longest_stall().as_millis() as u64, self.messages());
+        let versions = self.clients[A.index()].versions.clone();
         drop(self.clients);
         if let Backend::Postgres(postgres) = self.backend {
             timeline = postgres.stop().await.and(timeline);
@@ -71,47 +75,47 @@ impl<'a> Trial<'a> {
         sleep(Duration::from_millis(300)).await;
         Measurement {
             date: jiff::Zoned::now().date().to_string(),
-            programs,
+            versions,
             hash: Some(self.build.hash.clone()),
             messages,
-            stall,
-            timeline: self.sandbox.clear().await.and(timeline).map_err(|it| format!("{it:#}")),
+            max_stall_ms,
+            timeline: self.sandbox.clean_up().await.and(timeline).map_err(|it| format!("{it:#}")),
         }
     }
 
     /// The messages of the library's entry that the clients have printed.
     fn messages(&self) -> Vec<String> {
-        let output: String = self.clients.iter().map(Script::output).collect();
+        let output: String = self.clients.iter().map(ExampleProcess::output).collect();
         let known =
             self.resolved.params().library().into_iter().flat_map(|library| library.messages);
         let lines = known.filter_map(|message| output[output.find(message.text)?..].lines().next());
-        lines.map(|line| line.chars().take(LONGEST_MESSAGE).collect()).collect()
+        lines.map(|line| line.chars().take(MAX_MESSAGE_CHARS).collect()).collect()
     }
 
-    async fn watch(&mut self) -> Result<Timeline> {
+    async fn record_timeline(&mut self) -> Result<Timeline> {
         self.break_replication().await;
-        let asked = Stamp::now();
-        self.clients[A.index()].asks.send(())?;
+        let asked = Timestamp::now();
+        self.clients[A.index()].acquire_trigger.send(())?;
         // Programs take a while to start, so time counts from the moment when A has the lock.
-        let first = timeout(START, self.log.recv()).await.ok().flatten();
+        let first = timeout(STARTUP_TIMEOUT, self.log.recv()).await.ok().flatten();
         let (heard, first) = first.context("A does not get the lock")?;
-        let mut start = if first.1 == Action::Acquires { heard } else { asked };
+        let mut start = if first.1 == ClientAction::Acquires { heard } else { asked };
         let mut log = vec![(heard.since(start), first)];
         self.start_timers(start);
 
-        let operations = schedule::of(self.case)?;
+        let operations = schedule::for_case(self.case)?;
         let mut faults_start = start;
-        if let Some(((first, _), moment)) = operations.first().zip(self.case.moment) {
-            let due = real(first.since(Time::ZERO).saturating_sub(moment.delay()));
-            faults_start = self.first_renewal(start.after(due)).await?.before(due);
+        if let Some(((first, _), moment)) = operations.first().zip(self.case.renewal_phase) {
+            let due = to_std(first.since(Time::ZERO).saturating_sub(moment.delay()));
+            faults_start = self.wait_for_renewal(start.after(due)).await?.before(due);
         }
         for &(at, operation) in &operations {
-            let at = faults_start.after(real(at.since(Time::ZERO)));
+            let at = faults_start.after(to_std(at.since(Time::ZERO)));
             // Even a sleep of no length could let the renewal through.
-            if at > Stamp::now() {
+            if at > Timestamp::now() {
                 sleep_until(at).await;
             }
-            self.carry_out(operation).await?;
+            self.apply(operation).await?;
         }
         // A leader's times depend only on its renewals, and Patroni has begun those long before.
         if self.resolved.setup().workload.kind().is_leader() {
@@ -120,7 +124,7 @@ impl<'a> Trial<'a> {
         sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;
         for (name, client) in self.resolved.setup().client_ids().zip(&mut self.clients) {
             let ends = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(name, signal));
-            client.require_no_failure(operations.iter().any(|(_, it)| ends.contains(it)))?;
+            client.ensure_not_failed(operations.iter().any(|(_, it)| ends.contains(it)))?;
         }
         let rest = std::iter::from_fn(|| self.log.try_recv().ok());
         log.extend(rest.map(|(at, milestone)| (at.since(start), milestone)));
@@ -129,10 +133,10 @@ impl<'a> Trial<'a> {
     }
 
     async fn break_replication(&self) {
-        match (self.case.variant, self.backend.replica()) {
-            (Some(Variant::HangingReplica), Some((_, way))) => way.cut(),
-            (Some(Variant::LostReplica), Some((_, way))) => {
-                way.refuse(true);
+        match (self.case.condition, self.backend.replica()) {
+            (Some(SpecialCondition::HangingReplica), Some((_, way))) => way.partition(),
+            (Some(SpecialCondition::DisconnectedReplica), Some((_, way))) => {
+                way.set_refusing(true);
                 // The client has to notice that.
                 sleep(Duration::from_secs(1)).await;
             }
@@ -141,14 +145,14 @@ impl<'a> Trial<'a> {
     }
 
     /// Lets the other clients ask for the lock, and all of them again in each period of a job.
-    fn start_timers(&self, start: Stamp) {
+    fn start_timers(&self, start: Timestamp) {
         let setup = *self.resolved.setup();
         for name in setup.client_ids() {
-            let first = start.after(real(setup.clients[name].start.since(Time::ZERO)));
+            let first = start.after(to_std(setup.clients[name].start.since(Time::ZERO)));
             let times = std::iter::successors(Some(first), move |at| {
-                Some(at.after(real(setup.workload.period()?)))
+                Some(at.after(to_std(setup.workload.period()?)))
             });
-            let asks = self.clients[name.index()].asks.clone();
+            let asks = self.clients[name.index()].acquire_trigger.clone();
             tokio::spawn(async move {
                 for at in times.skip((name == A).into()) {
                     sleep_until(at).await;
@@ -161,44 +165,48 @@ impl<'a> Trial<'a> {
     }
 
     /// Waits for A's renewal that the model expects at about `due`, and returns its time.
-    async fn first_renewal(&self, due: Stamp) -> Result<Stamp> {
-        let interval = real(self.resolved.setup().renewal_interval());
+    async fn wait_for_renewal(&self, due: Timestamp) -> Result<Timestamp> {
+        let interval = to_std(self.resolved.setup().renewal_interval());
         sleep_until(due.before(interval / 2)).await;
         let proxies = self.clients[A.index()].proxies.iter();
         let request = futures::future::select_all(proxies.map(|it| Box::pin(it.next_request())));
         timeout(interval * 2, request).await.context("A does not renew")?;
-        Ok(Stamp::now())
+        Ok(Timestamp::now())
     }
 
-    async fn carry_out(&mut self, operation: Operation) -> Result<()> {
+    async fn apply(&mut self, operation: Operation) -> Result<()> {
         let Trial { sandbox, clients, backend, case, .. } = self;
         let proxies = |name: ClientId| clients[name.index()].proxies.iter();
         match operation {
-            Operation::Signal(name, signal) if case.variant == Some(Variant::Orphan) => {
+            Operation::Signal(name, signal)
+                if case.condition == Some(SpecialCondition::OrphanedWorker) =>
+            {
                 clients[name.index()].signal_holder(signal)?
             }
             Operation::Signal(name, signal) => clients[name.index()].signal(signal)?,
-            Operation::Cut(name, true) => proxies(name).for_each(|it| it.cut()),
-            Operation::Cut(name, false) => proxies(name).for_each(|it| it.restore()),
-            Operation::Swallow(name, begins) => proxies(name).for_each(|it| it.swallow(begins)),
-            Operation::Refuse(name, begins) => proxies(name).for_each(|it| it.refuse(begins)),
+            Operation::Partition(name, true) => proxies(name).for_each(|it| it.partition()),
+            Operation::Partition(name, false) => proxies(name).for_each(|it| it.heal()),
+            Operation::Blackhole(name, begins) => {
+                proxies(name).for_each(|it| it.set_blackholing(begins))
+            }
+            Operation::Refuse(name, begins) => proxies(name).for_each(|it| it.set_refusing(begins)),
             Operation::KillServers => {
-                backend.programs()?.into_iter().try_for_each(|it| it.kill())?
+                backend.processes()?.into_iter().try_for_each(|it| it.kill())?
             }
             Operation::StartServers => {
-                for program in backend.programs()? {
+                for program in backend.processes()? {
                     program.restart().await?;
                 }
             }
-            Operation::EndSession(name) => {
+            Operation::TerminateSession(name) => {
                 let Backend::Postgres(postgres) = backend else {
                     bail!("only PostgreSQL can end a session");
                 };
-                postgres.terminate(sandbox, name).await?
+                postgres.terminate_session(sandbox, name).await?
             }
             Operation::Failover => {
                 let primary = backend.fail_over(sandbox).await?;
-                clients.iter().flat_map(|it| &it.proxies).for_each(|it| it.lead_to(primary));
+                clients.iter().flat_map(|it| &it.proxies).for_each(|it| it.redirect(primary));
             }
         }
         Ok(())

@@ -6,62 +6,64 @@
 
 mod etcd;
 mod job;
-mod keys;
-mod standing;
+mod lease_state;
+mod redis;
 mod zookeeper;
 
 use std::sync::Arc;
 
 use anyhow::{Context as _, Result};
 use job::Job;
-use standing::{Standing, say, wait_for_go_ahead};
+use lease_state::{LeaseState, emit_event, wait_for_go_ahead};
 
-use crate::protocol::{ClientConfig, ClientEventKind, Grant, Service, Why};
+use crate::protocol::{ClientAbortReason, ClientConfig, ClientEventKind, ClientKind, Grant};
 
 /// How the attempt to get the lock ended.
-enum Attempt {
+enum AcquireOutcome {
     Acquired(Grant),
     /// The session was over before the client had the lock.
-    SessionEnded,
+    SessionExpired,
 }
 
 /// The client's side of the protocol with the lock service.
 #[expect(clippy::large_enum_variant, reason = "there are only a few of them")]
 enum Lock {
-    Etcd(etcd::Lock),
-    ZooKeeper(zookeeper::Lock),
-    Keys(keys::Lock),
+    Etcd(etcd::EtcdLock),
+    ZooKeeper(zookeeper::ZooKeeperLock),
+    Redis(redis::RedisLock),
 }
 
 impl Lock {
     async fn connect(
         config: &ClientConfig,
         number: usize,
-        standing: Arc<Standing>,
+        standing: Arc<LeaseState>,
     ) -> Result<Lock> {
         Ok(match config.service {
-            Service::Etcd => Lock::Etcd(etcd::Lock::connect(config, number, standing).await?),
-            Service::ZooKeeper => {
-                Lock::ZooKeeper(zookeeper::Lock::connect(config, number, standing).await?)
+            ClientKind::Etcd => {
+                Lock::Etcd(etcd::EtcdLock::connect(config, number, standing).await?)
             }
-            Service::Keys => Lock::Keys(keys::Lock::connect(config, standing).await?),
+            ClientKind::ZooKeeper => {
+                Lock::ZooKeeper(zookeeper::ZooKeeperLock::connect(config, number, standing).await?)
+            }
+            ClientKind::Redis => Lock::Redis(redis::RedisLock::connect(config, standing).await?),
         })
     }
 
-    async fn acquire(&mut self) -> Result<Attempt> {
+    async fn acquire(&mut self) -> Result<AcquireOutcome> {
         match self {
             Lock::Etcd(lock) => lock.acquire().await,
             Lock::ZooKeeper(lock) => lock.acquire().await,
-            Lock::Keys(lock) => lock.acquire().await,
+            Lock::Redis(lock) => lock.acquire().await,
         }
     }
 
     /// Keeps the lease alive for as long as it is polled, and says so.
-    async fn heartbeats(&self) -> Result<()> {
+    async fn keep_alive(&self) -> Result<()> {
         match self {
-            Lock::Etcd(lock) => lock.heartbeats().await,
-            Lock::ZooKeeper(lock) => lock.heartbeats().await,
-            Lock::Keys(lock) => lock.heartbeats().await,
+            Lock::Etcd(lock) => lock.keep_alive().await,
+            Lock::ZooKeeper(lock) => lock.keep_alive().await,
+            Lock::Redis(lock) => lock.keep_alive().await,
         }
     }
 
@@ -69,7 +71,7 @@ impl Lock {
         match self {
             Lock::Etcd(lock) => lock.release().await,
             Lock::ZooKeeper(lock) => lock.release().await,
-            Lock::Keys(lock) => lock.release().await,
+            Lock::Redis(lock) => lock.release().await,
         }
     }
 }
@@ -85,41 +87,41 @@ pub fn run(config: &str, number: &str) -> Result<()> {
         serde_json::from_str(config).context("the configuration cannot be read")?;
     let number: usize = number.parse().context("clients have numbers")?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let result = runtime.block_on(drive(config, number));
+    let result = runtime.block_on(run_client(config, number));
     // The run does not wait for what the libraries still do in the background.
     runtime.shutdown_background();
     result
 }
 
-async fn drive(config: ClientConfig, number: usize) -> Result<()> {
-    let standing = Arc::new(Standing::default());
+async fn run_client(config: ClientConfig, number: usize) -> Result<()> {
+    let standing = Arc::new(LeaseState::default());
     let job = Job::connect(config.clone(), number, standing.clone())?;
     let mut lock = Lock::connect(&config, number, standing).await?;
-    say(ClientEventKind::Ready);
+    emit_event(ClientEventKind::Ready);
     tokio::task::spawn_blocking(wait_for_go_ahead).await??;
 
-    say(ClientEventKind::Asked);
-    let Attempt::Acquired(grant) = lock.acquire().await? else {
-        say(ClientEventKind::GaveUp { why: Why::SessionEnded });
+    emit_event(ClientEventKind::Requested);
+    let AcquireOutcome::Acquired(grant) = lock.acquire().await? else {
+        emit_event(ClientEventKind::Aborted { reason: ClientAbortReason::SessionExpired });
         return Ok(());
     };
     if config.renew {
-        let working = tokio::task::spawn_blocking(move || job.work_through(grant));
+        let working = tokio::task::spawn_blocking(move || job.run(grant));
         tokio::select! {
             worked = working => worked??,
-            ended = beat(&lock) => ended?,
+            ended = keep_alive_forever(&lock) => ended?,
         }
     } else {
-        job.work_through(grant)?;
+        job.run(grant)?;
     }
-    say(ClientEventKind::Releasing);
+    emit_event(ClientEventKind::Releasing);
     lock.release().await?;
-    say(ClientEventKind::Finished);
+    emit_event(ClientEventKind::Finished);
     Ok(())
 }
 
 /// Heartbeats that go on until they fail; the work goes on without them when the lease is lost.
-async fn beat(lock: &Lock) -> Result<()> {
-    lock.heartbeats().await?;
+async fn keep_alive_forever(lock: &Lock) -> Result<()> {
+    lock.keep_alive().await?;
     std::future::pending().await
 }

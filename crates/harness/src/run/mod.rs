@@ -3,67 +3,67 @@
 //! It follows the same list of faults as the model, and its result is a trace like the model's.
 
 mod faults;
+mod ground_truth;
+mod log;
+mod observer;
 mod process;
-mod record;
-mod scope;
 mod stalls;
-mod truth;
-mod witnesses;
+mod unsupported;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
 use locksim_model::{
-    self, AbortPolicy, Anchor, Check, ClientId, EventKind, Fault, Node, Polling, Protocol,
-    ReleaseMode, Start, Time, Trace,
+    self, AbortPolicy, Anchor, ClientId, EventKind, Fault, Node, PollingPolicy, Protocol,
+    ReleaseMode, Start, StorageCheck, Time, Trace,
 };
 use locksim_params::Resolved;
-pub use process::CLIENT;
-use process::{Heard, Process};
-use record::Record;
-pub use stalls::Stalls;
+use log::RunLog;
+use observer::{LockObserver, POLL_INTERVAL};
+pub use process::CLIENT_SUBCOMMAND;
+use process::{ClientMessage, ClientProcess};
+pub use stalls::StallDetector;
 use tokio::sync::mpsc;
 use tokio::time::timeout;
-use witnesses::{LOOK, Witnesses};
 
-use crate::protocol::{ClientConfig, ClientEvent, ClientEventKind, Service};
+use crate::protocol::{ClientConfig, ClientEvent, ClientEventKind, ClientKind};
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 use crate::servers::Servers;
 use crate::storage::Storage;
-use crate::time::{Stamp, real, sleep_until};
+use crate::time::{Timestamp, sleep_until, to_std};
 
 /// How much longer than planned the last write may take to arrive.
-const SLACK: Duration = Duration::from_millis(250);
+const WRITE_GRACE_PERIOD: Duration = Duration::from_millis(250);
 
 /// How long a client may take to get ready.
-const READY: Duration = Duration::from_secs(30);
+const READY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How much longer than in the model a run may take before it is given up.
-const GRACE: Duration = Duration::from_secs(30);
+const RUN_GRACE_PERIOD: Duration = Duration::from_secs(30);
 
 /// Servers that several runs can use.
-pub type Shared = Arc<tokio::sync::Mutex<Servers>>;
+pub type ServersHandle = Arc<tokio::sync::Mutex<Servers>>;
 
 /// What was seen of a run.
-pub struct Observed {
+pub struct ObservedRun {
     /// The run as the model would tell it.
     pub trace: Trace,
     /// The real fencing token of each client that got the lock, in the order in which they did.
     pub tokens: Vec<(ClientId, u64)>,
     /// The lease that the service has granted to A.
-    pub granted: Option<Duration>,
+    pub granted_lease: Option<Duration>,
     /// How often the run was begun again because the machine stood still.
-    pub stalls: u32,
+    pub stall_retries: u32,
 }
 
 /// If the machine stands still for longer than this during a run, the run shows nothing. A client
 /// of Redlock does not wait any longer for a server.
-const STILL: Duration = Duration::from_millis(50);
+const MAX_STALL: Duration = Duration::from_millis(50);
 
 /// How often a run is tried before the machine counts as too busy.
-const TRIES: u32 = 5;
+const MAX_ATTEMPTS: u32 = 5;
 
 /// Runs a link on real servers, under a name that no other run on these servers uses.
 ///
@@ -78,90 +78,90 @@ pub async fn run(
     sandbox: &Sandbox,
     resolved: Resolved,
     lock: &str,
-    servers: impl AsyncFn() -> Result<Shared>,
-) -> Result<Observed> {
-    for attempt in 0..TRIES {
+    servers: impl AsyncFn() -> Result<ServersHandle>,
+) -> Result<ObservedRun> {
+    for attempt in 0..MAX_ATTEMPTS {
         let servers = servers().await?;
-        let stalls = Stalls::watch();
-        let observed = once(sandbox, &servers, resolved, &format!("{lock}-{attempt}")).await;
-        let still = stalls.longest();
-        if still <= STILL {
-            return Ok(Observed { stalls: attempt, ..observed? });
+        let stalls = StallDetector::start();
+        let observed = run_once(sandbox, &servers, resolved, &format!("{lock}-{attempt}")).await;
+        let still = stalls.longest_stall();
+        if still <= MAX_STALL {
+            return Ok(ObservedRun { stall_retries: attempt, ..observed? });
         }
         println!("                  made again, since the machine stood still for {still:?}");
     }
-    bail!("the machine is too busy: it stood still during each of {TRIES} runs")
+    bail!("the machine is too busy: it stood still during each of {MAX_ATTEMPTS} runs")
 }
 
-async fn once(
+async fn run_once(
     sandbox: &Sandbox,
-    servers: &Shared,
+    servers: &ServersHandle,
     resolved: Resolved,
     lock: &str,
-) -> Result<Observed> {
-    let mut stage = Stage::set(sandbox, servers, resolved, lock).await?;
-    stage.play().await?;
-    Ok(stage.observed())
+) -> Result<ObservedRun> {
+    let mut stage = Runner::prepare(sandbox, servers, resolved, lock).await?;
+    stage.execute().await?;
+    Ok(stage.into_observed())
 }
 
 /// Something that is due at a certain time.
 #[derive(Clone, Copy, Debug)]
-enum Due {
+enum ScheduledAction {
     /// A client may ask for the lock.
-    Ask(ClientId),
+    StartClient(ClientId),
     /// A fault begins.
-    Begin(Fault),
+    BeginFault(Fault),
     /// A fault ends.
-    End(Fault),
+    EndFault(Fault),
 }
 
 /// A client and its links to the servers and the storage.
 struct Participant {
     client: ClientId,
-    process: Process,
-    servers: Vec<Proxy>,
-    storage: Proxy,
+    process: ClientProcess,
+    server_proxies: Vec<Proxy>,
+    storage_proxy: Proxy,
     /// How much longer than usual its next write takes.
-    delay: Duration,
+    next_write_delay: Duration,
     /// Whether the process has ended.
-    ended: bool,
+    exited: bool,
     crashed: bool,
     /// Whether its work is kept waiting. Its renewals run on another thread.
-    hangs: bool,
+    is_hung: bool,
 }
 
 /// All that takes part in a run.
-struct Stage {
+struct Runner {
     resolved: Resolved,
-    servers: Shared,
+    servers: ServersHandle,
     participants: Vec<Participant>,
     storage: Storage,
-    heard: mpsc::UnboundedReceiver<(ClientId, Heard)>,
-    event_queue: Vec<(Stamp, Due)>,
+    messages: mpsc::UnboundedReceiver<(ClientId, ClientMessage)>,
+    event_queue: Vec<(Timestamp, ScheduledAction)>,
     /// Faults that wait for a client to come to a point of its job.
-    waiting: Vec<Fault>,
-    witnesses: Witnesses,
-    record: Record,
+    pending_faults: Vec<Fault>,
+    observer: LockObserver,
+    log: RunLog,
 }
 
-impl Stage {
-    async fn set(
+impl Runner {
+    async fn prepare(
         sandbox: &Sandbox,
-        servers: &Shared,
+        servers: &ServersHandle,
         resolved: Resolved,
         lock: &str,
-    ) -> Result<Stage> {
-        if let Some(what) = scope::left_out(resolved) {
+    ) -> Result<Runner> {
+        if let Some(what) = unsupported::unsupported_setting(resolved) {
             bail!("{what} cannot be run on real servers");
         }
-        let service = Service::of(resolved.setup().service.kind())
+        let service = ClientKind::of(resolved.setup().service.kind())
             .context("the harness has no client of its own for this service")?;
-        let latency = real(resolved.setup().latency);
-        let storage = Storage::start(sandbox.ip(), resolved.setup().check.policy()).await?;
-        let (to, heard) = mpsc::unbounded_channel();
+        let latency = to_std(resolved.setup().latency);
+        let storage = Storage::start(sandbox.ip(), resolved.setup().check.kind()).await?;
+        let (to, messages) = mpsc::unbounded_channel();
         let (addresses, witnesses) = {
             let servers = servers.lock().await;
-            (servers.addresses(), servers.witness(lock).await?)
+            (servers.addresses(), servers.probes(lock).await?)
         };
         let keys = if let Protocol::Keys(rules) = resolved.setup().profile().protocol {
             Some(rules)
@@ -172,9 +172,10 @@ impl Stage {
         for client in resolved.setup().client_ids() {
             let mut proxies = Vec::new();
             for &address in &addresses {
-                proxies.push(Proxy::open(sandbox.address(), address, latency).await?);
+                proxies.push(Proxy::open(sandbox.allocate_address(), address, latency).await?);
             }
-            let to_storage = Proxy::open(sandbox.address(), storage.address(), latency).await?;
+            let to_storage =
+                Proxy::open(sandbox.allocate_address(), storage.address(), latency).await?;
             let job = resolved.setup().clients[client];
             let config = ClientConfig {
                 service,
@@ -182,68 +183,77 @@ impl Stage {
                 storage: to_storage.address(),
                 lock: lock.to_owned(),
                 value: format!("{}-{:016x}", client.index(), fastrand::u64(..)),
-                lease: real(resolved.setup().service.requested_lease().unwrap_or_default()),
-                work: real(job.work),
+                lease: to_std(resolved.setup().service.requested_lease().unwrap_or_default()),
+                work: to_std(job.work),
                 renew: job.renewal == locksim_model::RenewalPolicy::Always,
-                check: job.checks_lease,
-                obey: resolved.setup().abort_policy(client) == AbortPolicy::OnLocalExpiry,
-                mark: matches!(resolved.setup().check, Check::Fencing { on_reads: true, .. }),
-                patience: (latency * 5 / 2).max(Duration::from_millis(500)),
+                check_lease: job.checks_lease,
+                abort_on_expiry: resolved.setup().abort_policy(client)
+                    == AbortPolicy::OnLocalExpiry,
+                fence_reads: matches!(
+                    resolved.setup().check,
+                    StorageCheck::Fencing { on_reads: true, .. }
+                ),
+                request_timeout: (latency * 5 / 2).max(Duration::from_millis(500)),
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),
-                drift_allowance: real(resolved.setup().profile().drift_allowance()),
-                retry: real(keys.map_or(Polling::DEFAULT, |it| it.polling).retry),
+                drift_allowance: to_std(resolved.setup().profile().drift_allowance()),
+                retry_delay: to_std(
+                    keys.map_or(PollingPolicy::DEFAULT, |it| it.polling).retry_delay,
+                ),
                 naive_release: keys.is_some_and(|it| it.release == ReleaseMode::Naive),
             };
-            let process = Process::start(sandbox, client, &config, to.clone())?;
-            let (servers, storage) = (proxies, to_storage);
-            let (delay, ended, crashed) = (Duration::ZERO, false, false);
+            let process = ClientProcess::start(sandbox, client, &config, to.clone())?;
+            let (server_proxies, storage_proxy) = (proxies, to_storage);
+            let (next_write_delay, exited, crashed) = (Duration::ZERO, false, false);
             participants.push(Participant {
                 client,
                 process,
-                servers,
-                storage,
-                delay,
-                ended,
+                server_proxies,
+                storage_proxy,
+                next_write_delay,
+                exited,
                 crashed,
-                hangs: false,
+                is_hung: false,
             });
         }
         // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
         let crashes = |fault: &Fault| matches!(fault.kind, locksim_model::FaultKind::Restart);
         let keep = matches!(resolved.setup().profile().protocol, Protocol::Sessions(_))
             || !resolved.setup().faults.iter().any(crashes);
-        let mut stage = Stage {
+        let mut stage = Runner {
             resolved,
             servers: servers.clone(),
             participants,
             storage,
-            heard,
+            messages,
             event_queue: Vec::new(),
-            waiting: Vec::new(),
-            witnesses: Witnesses::start(witnesses, keep),
-            record: Record {
-                start: Stamp::now(),
-                said: Vec::new(),
-                arrivals: Vec::new(),
-                sights: Vec::new(),
-                done: Vec::new(),
+            pending_faults: Vec::new(),
+            observer: LockObserver::start(witnesses, keep),
+            log: RunLog {
+                start: Timestamp::now(),
+                client_events: Vec::new(),
+                received_writes: Vec::new(),
+                observations: Vec::new(),
+                fault_events: Vec::new(),
             },
         };
-        timeout(READY, stage.all_ready()).await.context("a client does not get ready")??;
+        timeout(READY_TIMEOUT, stage.wait_until_ready())
+            .await
+            .context("a client does not get ready")??;
         Ok(stage)
     }
 
-    async fn all_ready(&mut self) -> Result<()> {
+    async fn wait_until_ready(&mut self) -> Result<()> {
         let mut ready = 0;
         while ready < self.participants.len() {
-            match self.heard.recv().await {
-                Some((_, Heard::ClientEvent(ClientEvent { what: ClientEventKind::Ready, .. }))) => {
-                    ready += 1
-                }
-                Some((client, Heard::Ended(problem))) => {
+            match self.messages.recv().await {
+                Some((
+                    _,
+                    ClientMessage::Event(ClientEvent { kind: ClientEventKind::Ready, .. }),
+                )) => ready += 1,
+                Some((client, ClientMessage::Exited(problem))) => {
                     bail!("client {client} ended before the run: {}", problem.unwrap_or_default());
                 }
-                Some((client, Heard::ClientEvent(_))) => bail!("client {client} does not wait"),
+                Some((client, ClientMessage::Event(_))) => bail!("client {client} does not wait"),
                 None => bail!("the clients are gone"),
             }
         }
@@ -251,37 +261,40 @@ impl Stage {
     }
 
     /// Plays the run to its end.
-    async fn play(&mut self) -> Result<()> {
-        let start = self.start();
-        self.record.start = start;
+    async fn execute(&mut self) -> Result<()> {
+        let start = self.start_time();
+        self.log.start = start;
         for participant in &self.participants {
             let asks = self.resolved.setup().clients[participant.client].start.since(Time::ZERO);
-            self.event_queue.push((start.after(real(asks)), Due::Ask(participant.client)));
+            self.event_queue.push((
+                start.after(to_std(asks)),
+                ScheduledAction::StartClient(participant.client),
+            ));
         }
         let faults = self.resolved.setup().faults;
         for &fault in faults.iter() {
             match fault.start {
                 // A fault from the beginning has to be there before the first client asks.
-                Start::At(at) if at.as_micros() == 0 => self.begin(fault).await?,
+                Start::At(at) if at.as_micros() == 0 => self.begin_fault(fault).await?,
                 Start::At(at) => {
                     let at = start.after(Duration::from_micros(at.as_micros()));
-                    self.event_queue.push((at, Due::Begin(fault)));
+                    self.event_queue.push((at, ScheduledAction::BeginFault(fault)));
                 }
-                Start::After { .. } => self.waiting.push(fault),
+                Start::After { .. } => self.pending_faults.push(fault),
             }
         }
         let length = Duration::from_micros(Trace::of(*self.resolved.setup()).end.as_micros());
-        let limit = start.after(length + GRACE);
-        while !self.is_over() {
+        let limit = start.after(length + RUN_GRACE_PERIOD);
+        while !self.is_finished() {
             let next = self.event_queue.iter().map(|&(at, _)| at).min().unwrap_or(limit);
             tokio::select! {
-                heard = self.heard.recv() => {
+                heard = self.messages.recv() => {
                     let (client, heard) = heard.context("the clients are gone")?;
-                    self.hear(client, heard).await?;
+                    self.handle_message(client, heard).await?;
                 }
                 () = sleep_until(next.min(limit)) => {
-                    ensure!(Stamp::now() < limit, "the run does not end: {}", self.who_is_left());
-                    self.act(next).await?;
+                    ensure!(Timestamp::now() < limit, "the run does not end: {}", self.describe_unfinished());
+                    self.run_due_actions(next).await?;
                 }
             }
         }
@@ -290,11 +303,11 @@ impl Stage {
 
     /// When the run begins. Where sessions end together, it begins at one of these times, as in the
     /// model. They are multiples of the bucket on the clock that times the run.
-    fn start(&self) -> Stamp {
-        let soon = Stamp::now().after(Duration::from_millis(50));
+    fn start_time(&self) -> Timestamp {
+        let soon = Timestamp::now().after(Duration::from_millis(50));
         match self.resolved.setup().profile().protocol {
-            Protocol::Sessions(rules) if !rules.bucket.is_zero() => {
-                soon.round_up(real(rules.bucket))
+            Protocol::Sessions(rules) if !rules.expiry_bucket.is_zero() => {
+                soon.round_up(to_std(rules.expiry_bucket))
             }
             Protocol::Sessions(_)
             | Protocol::Keys(_)
@@ -304,17 +317,17 @@ impl Stage {
     }
 
     /// Whether everybody is done or dead. A pause that is not over keeps its client from that.
-    fn is_over(&self) -> bool {
-        self.participants.iter().all(|participant| participant.ended)
+    fn is_finished(&self) -> bool {
+        self.participants.iter().all(|participant| participant.exited)
     }
 
     /// Who is not done, and what each of them said last.
-    fn who_is_left(&self) -> String {
+    fn describe_unfinished(&self) -> String {
         let left =
-            self.participants.iter().filter(|participant| !participant.ended).map(|participant| {
-                let mut said = self.record.said.iter().rev();
+            self.participants.iter().filter(|participant| !participant.exited).map(|participant| {
+                let mut said = self.log.client_events.iter().rev();
                 let last = said.find(|(client, _)| *client == participant.client);
-                let last = last.map_or("nothing".into(), |(_, said)| format!("{:?}", said.what));
+                let last = last.map_or("nothing".into(), |(_, said)| format!("{:?}", said.kind));
                 format!("{} said {last} last", participant.client)
             });
         left.collect::<Vec<String>>().join("; ")
@@ -322,48 +335,51 @@ impl Stage {
 
     /// Waits for what is still on its way, and for the witnesses to see the end of it.
     async fn settle(&mut self) -> Result<()> {
-        let sent = |said: &&(ClientId, ClientEvent)| said.1.what == ClientEventKind::WriteSent;
-        let sent = self.record.said.iter().filter(sent).count();
-        let longest = self.resolved.setup().faults.iter().map(|fault| fault.length()).max();
-        let limit = Stamp::now().after(real(longest.unwrap_or_default()) + SLACK);
-        while self.storage.arrivals().len() < sent && Stamp::now() < limit {
-            tokio::time::sleep(LOOK).await;
+        let sent = |said: &&(ClientId, ClientEvent)| said.1.kind == ClientEventKind::WriteSent;
+        let sent = self.log.client_events.iter().filter(sent).count();
+        let longest = self.resolved.setup().faults.iter().map(|fault| fault.duration()).max();
+        let limit =
+            Timestamp::now().after(to_std(longest.unwrap_or_default()) + WRITE_GRACE_PERIOD);
+        while self.storage.received_writes().len() < sent && Timestamp::now() < limit {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
-        self.witnesses.catch_up().await?;
+        self.observer.catch_up().await?;
         // The run is over, so that it does not matter how long a server takes to tell the time.
-        for (_, actor, kind) in &self.record.done {
-            if let (Node::Server(server), EventKind::Jumped { .. }) = (actor, kind) {
-                self.servers.lock().await.prove_jump(*server).await?;
+        for (_, actor, kind) in &self.log.fault_events {
+            if let (Node::Server(server), EventKind::ServerClockJumped { .. }) = (actor, kind) {
+                self.servers.lock().await.verify_clock_jump(*server).await?;
             }
         }
         Ok(())
     }
 
-    async fn hear(&mut self, client: ClientId, heard: Heard) -> Result<()> {
+    async fn handle_message(&mut self, client: ClientId, heard: ClientMessage) -> Result<()> {
         match heard {
-            Heard::Ended(problem) => {
+            ClientMessage::Exited(problem) => {
                 let Some(participant) = self.participant(client) else {
                     return Ok(());
                 };
-                participant.ended = true;
+                participant.exited = true;
                 if let Some(problem) = problem.filter(|_| !participant.crashed) {
                     bail!("client {client} failed: {problem}");
                 }
             }
-            Heard::ClientEvent(said) => {
-                let (at, what) = (said.at, said.what.clone());
-                self.record.said.push((client, said));
-                if let Some(anchor) = anchor(&what) {
-                    self.reach(client, anchor, at).await?;
+            ClientMessage::Event(said) => {
+                let (at, what) = (said.at, said.kind.clone());
+                self.log.client_events.push((client, said));
+                if let Some(anchor) = anchor_of(&what) {
+                    self.trigger_anchored_faults(client, anchor, at).await?;
                 }
-                if what.waits_for_leave()
+                if what.is_sync_point()
                     && let Some(participant) = self.participant(client)
-                    && !participant.hangs
+                    && !participant.is_hung
                 {
                     if what == ClientEventKind::AboutToWrite {
-                        participant.storage.delay_next(std::mem::take(&mut participant.delay));
+                        participant
+                            .storage_proxy
+                            .delay_next(std::mem::take(&mut participant.next_write_delay));
                     }
-                    participant.process.give_leave().await;
+                    participant.process.send_go_ahead().await;
                 }
             }
         }
@@ -372,41 +388,47 @@ impl Stage {
 
     /// A client has come to a point of its job. Faults that begin right there come before it may go
     /// on.
-    async fn reach(&mut self, client: ClientId, anchor: Anchor, at: Stamp) -> Result<()> {
+    async fn trigger_anchored_faults(
+        &mut self,
+        client: ClientId,
+        anchor: Anchor,
+        at: Timestamp,
+    ) -> Result<()> {
         let mut rest = Vec::new();
-        for fault in std::mem::take(&mut self.waiting) {
+        for fault in std::mem::take(&mut self.pending_faults) {
             match fault.start {
                 Start::After { client: whose, anchor: point, offset }
                     if (whose, point) == (client, anchor) =>
                 {
                     if offset.is_zero() {
-                        self.begin(fault).await?;
+                        self.begin_fault(fault).await?;
                     } else {
-                        self.event_queue.push((at.after(real(offset)), Due::Begin(fault)));
+                        self.event_queue
+                            .push((at.after(to_std(offset)), ScheduledAction::BeginFault(fault)));
                     }
                 }
                 Start::After { .. } | Start::At(_) => rest.push(fault),
             }
         }
-        self.waiting = rest;
+        self.pending_faults = rest;
         Ok(())
     }
 
     /// Does everything that is due by now.
-    async fn act(&mut self, now: Stamp) -> Result<()> {
+    async fn run_due_actions(&mut self, now: Timestamp) -> Result<()> {
         let (due, later) = std::mem::take(&mut self.event_queue)
             .into_iter()
             .partition::<Vec<_>, _>(|&(at, _)| at <= now);
         self.event_queue = later;
         for (_, due) in due {
             match due {
-                Due::Ask(client) => {
+                ScheduledAction::StartClient(client) => {
                     if let Some(participant) = self.participant(client) {
-                        participant.process.give_leave().await;
+                        participant.process.send_go_ahead().await;
                     }
                 }
-                Due::Begin(fault) => self.begin(fault).await?,
-                Due::End(fault) => self.end(fault).await?,
+                ScheduledAction::BeginFault(fault) => self.begin_fault(fault).await?,
+                ScheduledAction::EndFault(fault) => self.end_fault(fault).await?,
             }
         }
         Ok(())
@@ -416,26 +438,31 @@ impl Stage {
         self.participants.iter_mut().find(|participant| participant.client == client)
     }
 
-    fn observed(mut self) -> Observed {
-        self.record.arrivals = self.storage.arrivals();
-        self.record.sights = self.witnesses.sights();
+    fn into_observed(mut self) -> ObservedRun {
+        self.log.received_writes = self.storage.received_writes();
+        self.log.observations = self.observer.observations();
         let mut tokens: Vec<(ClientId, u64)> = Vec::new();
-        for (client, said) in &self.record.said {
-            if let ClientEventKind::Acquired { grant, .. } = &said.what {
+        for (client, said) in &self.log.client_events {
+            if let ClientEventKind::Acquired { grant, .. } = &said.kind {
                 tokens.extend(grant.token.map(|token| (*client, token)));
             }
         }
-        let granted = self.record.grant(ClientId::A).map(|grant| grant.lease);
-        Observed { trace: self.record.trace(self.resolved), tokens, granted, stalls: 0 }
+        let granted_lease = self.log.grant(ClientId::A).map(|grant| grant.lease);
+        ObservedRun {
+            trace: self.log.trace(self.resolved),
+            tokens,
+            granted_lease,
+            stall_retries: 0,
+        }
     }
 }
 
 /// The point of its job to which a client has come.
-fn anchor(what: &ClientEventKind) -> Option<Anchor> {
+fn anchor_of(what: &ClientEventKind) -> Option<Anchor> {
     match what {
         ClientEventKind::Acquired { .. } => Some(Anchor::Acquired),
         ClientEventKind::Read { .. } => Some(Anchor::Work),
-        ClientEventKind::Checked { good: true } => Some(Anchor::Checked),
+        ClientEventKind::Checked { valid: true } => Some(Anchor::Checked),
         ClientEventKind::AboutToWrite => Some(Anchor::Write),
         _ => None,
     }

@@ -17,23 +17,23 @@ use crate::protocol::{ClientConfig, ClientEvent};
 use crate::sandbox::Sandbox;
 
 /// The first word of a client's command line.
-pub const CLIENT: &str = "client";
+pub const CLIENT_SUBCOMMAND: &str = "client";
 
 /// What the harness hears of a client.
-pub enum Heard {
+pub enum ClientMessage {
     /// It says something.
-    ClientEvent(ClientEvent),
+    Event(ClientEvent),
     /// It has ended. The message says what went wrong, if anything did.
-    Ended(Option<String>),
+    Exited(Option<String>),
 }
 
 /// A client's process. It ends when this is dropped.
-pub struct Process {
+pub struct ClientProcess {
     pid: Pid,
     stdin: ChildStdin,
 }
 
-impl Process {
+impl ClientProcess {
     /// Starts a client. What it says goes to `to`.
     ///
     /// # Errors
@@ -43,12 +43,12 @@ impl Process {
         sandbox: &Sandbox,
         client: ClientId,
         config: &ClientConfig,
-        to: mpsc::UnboundedSender<(ClientId, Heard)>,
-    ) -> Result<Process> {
+        to: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
+    ) -> Result<ClientProcess> {
         let program = std::env::current_exe()?;
         let mut child = sandbox
             .command(program)
-            .args([CLIENT, &client.index().to_string(), &serde_json::to_string(config)?])
+            .args([CLIENT_SUBCOMMAND, &client.index().to_string(), &serde_json::to_string(config)?])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
@@ -58,12 +58,12 @@ impl Process {
         let (Some(pid), Some(stdin)) = (pid, child.stdin.take()) else {
             bail!("a client ended at once");
         };
-        tokio::spawn(listen(client, child, to));
-        Ok(Process { pid, stdin })
+        tokio::spawn(forward_output(client, child, to));
+        Ok(ClientProcess { pid, stdin })
     }
 
     /// Lets the client go on. One that is stopped goes on when it wakes.
-    pub async fn give_leave(&mut self) {
+    pub async fn send_go_ahead(&mut self) {
         // If the client is gone, its end is reported elsewhere.
         let _ = self.stdin.write_all(b"\n").await;
     }
@@ -73,7 +73,7 @@ impl Process {
     /// # Errors
     ///
     /// If the process goes on.
-    pub async fn stop(&self) -> Result<bool> {
+    pub async fn pause(&self) -> Result<bool> {
         if !self.signal(Signal::STOP)? {
             return Ok(false);
         }
@@ -94,7 +94,7 @@ impl Process {
     /// # Errors
     ///
     /// If that is not allowed.
-    pub fn wake(&self) -> Result<bool> {
+    pub fn resume(&self) -> Result<bool> {
         self.signal(Signal::CONT)
     }
 
@@ -117,13 +117,17 @@ impl Process {
 }
 
 /// Passes on what a client says until it ends. The process is killed when this task is.
-async fn listen(client: ClientId, mut child: Child, to: mpsc::UnboundedSender<(ClientId, Heard)>) {
+async fn forward_output(
+    client: ClientId,
+    mut child: Child,
+    to: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
+) {
     let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
     let speech = async {
         let mut lines = BufReader::new(stdout?).lines();
         while let Ok(Some(line)) = lines.next_line().await {
             let said = serde_json::from_str(&line).ok()?;
-            to.send((client, Heard::ClientEvent(said))).ok()?;
+            to.send((client, ClientMessage::Event(said))).ok()?;
         }
         Some(())
     };
@@ -144,5 +148,5 @@ async fn listen(client: ClientId, mut child: Child, to: mpsc::UnboundedSender<(C
         Ok(status) => Some(format!("{status}; {}", text.trim())),
         Err(error) => Some(error.to_string()),
     };
-    let _ = to.send((client, Heard::Ended(problem)));
+    let _ = to.send((client, ClientMessage::Exited(problem)));
 }

@@ -6,26 +6,26 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-use crate::time::Stamp;
+use crate::time::Timestamp;
 
 /// How often the clock is looked at.
-const LOOK: Duration = Duration::from_millis(10);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Looks at the clock all the time, and notices when the machine stood still.
-pub struct Stalls {
+pub struct StallDetector {
     longest: watch::Receiver<Duration>,
-    looking: JoinHandle<()>,
+    task: JoinHandle<()>,
 }
 
-impl Stalls {
+impl StallDetector {
     /// Begins to look.
-    pub fn watch() -> Stalls {
+    pub fn start() -> StallDetector {
         let (tell, longest) = watch::channel(Duration::ZERO);
-        let looking = tokio::spawn(async move {
+        let task = tokio::spawn(async move {
             loop {
-                let begin = Stamp::now();
-                sleep(LOOK).await;
-                let stall = Stamp::now().since(begin).saturating_sub(LOOK);
+                let begin = Timestamp::now();
+                sleep(SAMPLE_INTERVAL).await;
+                let stall = Timestamp::now().since(begin).saturating_sub(SAMPLE_INTERVAL);
                 tell.send_if_modified(|longest| {
                     let longer = stall > *longest;
                     *longest = stall.max(*longest);
@@ -33,17 +33,17 @@ impl Stalls {
                 });
             }
         });
-        Stalls { longest, looking }
+        StallDetector { longest, task }
     }
 
     /// The longest time for which the machine stood still.
-    pub fn longest(&self) -> Duration {
+    pub fn longest_stall(&self) -> Duration {
         *self.longest.borrow()
     }
 }
 
-impl Drop for Stalls {
+impl Drop for StallDetector {
     fn drop(&mut self) {
-        self.looking.abort();
+        self.task.abort();
     }
 }

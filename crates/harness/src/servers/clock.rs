@@ -17,16 +17,16 @@ use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
 /// Where each replacement keeps the clock's offset, in bytes from its beginning.
-const OFFSET: u64 = 32;
+const OFFSET_SLOT: u64 = 32;
 
 /// A function of the vDSO, and what takes its place.
-struct Replacement {
+struct VdsoPatch {
     name: &'static str,
     code: &'static [u8],
 }
 
-const REPLACEMENTS: [Replacement; 3] = [
-    Replacement {
+const VDSO_PATCHES: [VdsoPatch; 3] = [
+    VdsoPatch {
         name: "__vdso_clock_gettime",
         code: &[
             0xb8, 0xe4, 0x00, 0x00, 0x00, //       mov  eax, 228 (clock_gettime)
@@ -40,7 +40,7 @@ const REPLACEMENTS: [Replacement; 3] = [
             0xc3, //                               done: ret
         ],
     },
-    Replacement {
+    VdsoPatch {
         name: "__vdso_gettimeofday",
         code: &[
             0xb8, 0x60, 0x00, 0x00, 0x00, //        mov  eax, 96 (gettimeofday)
@@ -52,7 +52,7 @@ const REPLACEMENTS: [Replacement; 3] = [
             0xc3, //                                done: ret
         ],
     },
-    Replacement {
+    VdsoPatch {
         name: "__vdso_time",
         code: &[
             0xb8, 0xc9, 0x00, 0x00, 0x00, //        mov  eax, 201 (time)
@@ -67,25 +67,25 @@ const REPLACEMENTS: [Replacement; 3] = [
 ];
 
 /// A process's wall clock.
-pub struct Clock {
+pub struct ProcessClock {
     memory: File,
-    offsets: Vec<u64>,
+    offset_addresses: Vec<u64>,
     /// How far it is ahead of the machine's.
-    ahead: Duration,
+    offset: Duration,
 }
 
-impl Clock {
+impl ProcessClock {
     /// Prepares the clock of a process to be set. Until then it shows the right time.
     ///
     /// # Errors
     ///
     /// If this machine does not allow that. The message says why.
-    pub async fn of(process: Pid) -> Result<Clock> {
+    pub async fn attach(process: Pid) -> Result<ProcessClock> {
         ensure!(
             cfg!(all(target_os = "linux", target_arch = "x86_64")),
             "a process's clock can only be set on Linux with an x86-64 processor"
         );
-        let (begin, end) = page(process)?;
+        let (begin, end) = vdso_range(process)?;
         let memory = File::options()
             .read(true)
             .write(true)
@@ -95,16 +95,17 @@ impl Clock {
         memory.read_exact_at(&mut page, begin).context("the vDSO cannot be read")?;
         let functions = object::File::parse(page.as_slice()).context("the vDSO is no library")?;
 
-        stop_outside(process, begin..end).await?;
-        let written = write(&memory, begin, &functions);
+        pause_outside_range(process, begin..end).await?;
+        let written = patch_vdso(&memory, begin, &functions);
         kill_process(process, Signal::CONT)?;
-        let offsets = written.context("this machine's kernel does not let a clock be set")?;
-        Ok(Clock { memory, offsets, ahead: Duration::ZERO })
+        let offset_addresses =
+            written.context("this machine's kernel does not let a clock be set")?;
+        Ok(ProcessClock { memory, offset_addresses, offset: Duration::ZERO })
     }
 
     /// How far the clock was set ahead of the machine's.
-    pub fn ahead(&self) -> Duration {
-        self.ahead
+    pub fn offset(&self) -> Duration {
+        self.offset
     }
 
     /// Sets the clock forward by so many whole seconds.
@@ -114,10 +115,10 @@ impl Clock {
     /// If it is to jump by a fraction of a second, or the process is gone.
     pub fn jump(&mut self, by: Duration) -> Result<()> {
         ensure!(by.subsec_nanos() == 0, "a real clock can be set by whole seconds only");
-        self.ahead += by;
-        for &place in &self.offsets {
+        self.offset += by;
+        for &place in &self.offset_addresses {
             self.memory
-                .write_all_at(&self.ahead.as_secs().to_le_bytes(), place)
+                .write_all_at(&self.offset.as_secs().to_le_bytes(), place)
                 .context("the process whose clock was to be set is gone")?;
         }
         Ok(())
@@ -125,7 +126,7 @@ impl Clock {
 }
 
 /// Where the vDSO of a process begins and ends.
-fn page(process: Pid) -> Result<(u64, u64)> {
+fn vdso_range(process: Pid) -> Result<(u64, u64)> {
     let maps = fs::read_to_string(format!("/proc/{process}/maps"))?;
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
     let range = line.and_then(|line| line.split_whitespace().next()?.split_once('-'));
@@ -134,27 +135,27 @@ fn page(process: Pid) -> Result<(u64, u64)> {
 }
 
 /// Writes the replacements, and returns the places of their offsets.
-fn write(memory: &File, begin: u64, functions: &object::File) -> Result<Vec<u64>> {
+fn patch_vdso(memory: &File, begin: u64, functions: &object::File) -> Result<Vec<u64>> {
     let mut offsets = Vec::new();
-    for Replacement { name, code } in REPLACEMENTS {
+    for VdsoPatch { name, code } in VDSO_PATCHES {
         let symbol = functions.dynamic_symbols().find(|symbol| symbol.name() == Ok(name));
         let symbol = symbol.with_context(|| format!("the vDSO has no {name}"))?;
         let place = begin + symbol.address();
         let mut whole = code.to_vec();
-        whole.resize(OFFSET as usize + size_of::<u64>(), 0);
+        whole.resize(OFFSET_SLOT as usize + size_of::<u64>(), 0);
         ensure!(symbol.size() >= whole.len() as u64, "{name} is too short to be replaced");
         memory.write_all_at(&whole, place)?;
-        offsets.push(place + OFFSET);
+        offsets.push(place + OFFSET_SLOT);
     }
     Ok(offsets)
 }
 
 /// Stops a process at a moment when none of its threads is inside of these addresses.
-async fn stop_outside(process: Pid, addresses: std::ops::Range<u64>) -> Result<()> {
+async fn pause_outside_range(process: Pid, addresses: std::ops::Range<u64>) -> Result<()> {
     for _ in 0..100 {
         kill_process(process, Signal::STOP)?;
         sleep(Duration::from_millis(2)).await;
-        if !is_inside(process, &addresses)? {
+        if !is_executing_in(process, &addresses)? {
             return Ok(());
         }
         kill_process(process, Signal::CONT)?;
@@ -164,7 +165,7 @@ async fn stop_outside(process: Pid, addresses: std::ops::Range<u64>) -> Result<(
 }
 
 /// Whether any thread of a process that is stopped is inside of these addresses.
-fn is_inside(process: Pid, addresses: &std::ops::Range<u64>) -> Result<bool> {
+fn is_executing_in(process: Pid, addresses: &std::ops::Range<u64>) -> Result<bool> {
     for thread in fs::read_dir(format!("/proc/{process}/task"))? {
         // The last word is the instruction that the thread is at, unless it still runs.
         let status = match fs::read_to_string(thread?.path().join("syscall")) {

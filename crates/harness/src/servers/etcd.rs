@@ -8,7 +8,7 @@ use etcd_client::{Client, GetOptions};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use super::{Clock, Entry, Package, Program, client, until_it_works};
+use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
 use crate::sandbox::Sandbox;
 
 /// The package of Debian that has the program.
@@ -19,23 +19,23 @@ pub struct Etcd {
     members: Vec<Member>,
     /// The place of the leader among them.
     leader: usize,
-    clock: Option<Clock>,
+    clock: Option<ProcessClock>,
 }
 
 struct Member {
     address: SocketAddr,
-    program: Program,
+    process: ServerProcess,
 }
 
 impl Etcd {
     /// Starts `count` members, and waits until they have a leader.
     pub async fn start(sandbox: &Sandbox, count: usize, clock: bool) -> Result<Etcd> {
-        let peers: Vec<SocketAddr> = (0..count).map(|_| sandbox.address()).collect();
+        let peers: Vec<SocketAddr> = (0..count).map(|_| sandbox.allocate_address()).collect();
         let cluster: Vec<String> =
             peers.iter().enumerate().map(|(n, peer)| format!("m{n}=http://{peer}")).collect();
         let (mut addresses, mut programs) = (Vec::new(), Vec::new());
         for (number, peer) in peers.iter().enumerate() {
-            let (address, folder) = (sandbox.address(), sandbox.folder("etcd")?);
+            let (address, folder) = (sandbox.allocate_address(), sandbox.create_dir("etcd")?);
             let (client, peer) = (format!("http://{address}"), format!("http://{peer}"));
             let mut command = sandbox.command("etcd");
             command
@@ -45,15 +45,15 @@ impl Etcd {
                 .args(["--listen-client-urls", &client, "--advertise-client-urls", &client])
                 .args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer])
                 .args(["--initial-cluster", &cluster.join(",")]);
-            programs.push(Program::start(command, PACKAGE, &folder.join("log"))?);
+            programs.push(ServerProcess::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
-        let leader = until_it_works(&mut programs, || leader(&addresses)).await?;
+        let leader = retry_until_ready(&mut programs, || find_leader(&addresses)).await?;
         let clock = match clock {
-            true => Some(Clock::of(programs[leader].pid()).await?),
+            true => Some(ProcessClock::attach(programs[leader].pid()).await?),
             false => None,
         };
-        let member = |(address, program)| Member { address, program };
+        let member = |(address, process)| Member { address, process };
         let members = addresses.into_iter().zip(programs).map(member).collect();
         Ok(Etcd { members, leader, clock })
     }
@@ -69,26 +69,26 @@ impl Etcd {
     }
 
     /// Their processes.
-    pub fn programs(&mut self) -> Vec<&mut Program> {
-        self.members.iter_mut().map(|member| &mut member.program).collect()
+    pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
+        self.members.iter_mut().map(|member| &mut member.process).collect()
     }
 
     /// Ends the leader.
-    pub fn lose_leader(&mut self) -> Result<()> {
+    pub fn kill_leader(&mut self) -> Result<()> {
         if self.members.len() == 1 {
             bail!("there is no other member to take over");
         }
-        self.members[self.leader].program.kill()
+        self.members[self.leader].process.kill()
     }
 
     /// Stops all members but the leader, which then has no quorum, or lets them go on.
-    pub fn freeze_followers(&self, is_frozen: bool) -> Result<()> {
+    pub fn set_followers_paused(&self, is_frozen: bool) -> Result<()> {
         let mut followers =
             self.members.iter().enumerate().filter(|(place, _)| *place != self.leader);
-        followers.try_for_each(|(_, member)| member.program.freeze(is_frozen))
+        followers.try_for_each(|(_, member)| member.process.set_paused(is_frozen))
     }
 
-    pub fn clock(&mut self) -> Option<&mut Clock> {
+    pub fn clock(&mut self) -> Option<&mut ProcessClock> {
         self.clock.as_mut()
     }
 
@@ -106,16 +106,16 @@ impl Etcd {
     }
 
     /// A witness that looks at a lock.
-    pub async fn witness(&self, lock: &str) -> Result<Witness> {
+    pub async fn probe(&self, lock: &str) -> Result<EtcdProbe> {
         let addresses = self.addresses();
         let address = addresses.first().context("there is no member")?;
         let client = Client::connect([address.to_string()], None).await?;
-        Ok(Witness { client, prefix: format!("{lock}/") })
+        Ok(EtcdProbe { client, prefix: format!("{lock}/") })
     }
 }
 
 /// The place of the leader, once all members know of one.
-async fn leader(members: &[SocketAddr]) -> Result<usize> {
+async fn find_leader(members: &[SocketAddr]) -> Result<usize> {
     let (mut leader, mut ids) = (0, Vec::new());
     for member in members {
         let mut client = Client::connect([member.to_string()], None).await?;
@@ -127,19 +127,19 @@ async fn leader(members: &[SocketAddr]) -> Result<usize> {
 }
 
 /// Reads the keys of a lock from a member's own copy, so that it sees them without a leader too.
-pub struct Witness {
+pub struct EtcdProbe {
     client: Client,
     prefix: String,
 }
 
-impl Witness {
-    pub async fn look(&mut self) -> Option<Vec<Entry>> {
+impl EtcdProbe {
+    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
         let options = GetOptions::new().with_prefix().with_keys_only().with_serializable();
         let found = self.client.get(self.prefix.as_str(), Some(options)).await.ok()?;
-        let entry = |key: &[u8], place| {
+        let entry = |key: &[u8], position| {
             // A lease's number, which its client has chosen, ends with the client's own.
             let digit = char::from(*key.last()?).to_digit(16)?;
-            Some(Entry { place, client: client(digit as usize)? })
+            Some(LockEntry { position, client: client_by_index(digit as usize)? })
         };
         Some(
             found

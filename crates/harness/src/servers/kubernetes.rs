@@ -6,22 +6,23 @@ use std::net::SocketAddr;
 use anyhow::Result;
 
 use super::etcd::Etcd;
-use super::{Package, Program, complete, until_it_listens};
+use super::{Package, ServerProcess, run_to_completion, wait_until_listening};
 use crate::sandbox::Sandbox;
 
 /// The API server and its etcd. They end when this is dropped.
 pub struct Kubernetes {
-    _api_server: Program,
+    _api_server: ServerProcess,
     _etcd: Etcd,
 }
 
 /// Starts both. Returns them with the address of the API, which needs a few more seconds to be ready.
 pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
     let etcd = Etcd::start(sandbox, 1, false).await?;
-    let (address, ip, folder) = (sandbox.address(), sandbox.ip(), sandbox.folder("kubernetes")?);
+    let (address, ip, folder) =
+        (sandbox.allocate_address(), sandbox.ip(), sandbox.create_dir("kubernetes")?);
     fs::write(folder.join("tokens"), "conformance,admin,1,system:masters\n")?;
     let key = ["ecparam", "-name", "prime256v1", "-genkey", "-noout", "-out", "key"];
-    complete(sandbox.command("openssl").current_dir(&folder).args(key)).await?;
+    run_to_completion(sandbox.command("openssl").current_dir(&folder).args(key)).await?;
     let mut command = sandbox.command("kube-apiserver");
     command
         .current_dir(&folder)
@@ -32,8 +33,11 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
         .arg("--endpoint-reconciler-type=none")
         .args(["--cert-dir=.", "--token-auth-file=tokens", "--service-account-issuer=test"])
         .args(["--service-account-key-file=key", "--service-account-signing-key-file=key"]);
-    let mut program =
-        Program::start(command, Package::CondaForge("kubernetes-server"), &folder.join("log"))?;
-    until_it_listens(&mut program, address).await?;
+    let mut program = ServerProcess::start(
+        command,
+        Package::CondaForge("kubernetes-server"),
+        &folder.join("log"),
+    )?;
+    wait_until_listening(&mut program, address).await?;
     Ok((Kubernetes { _api_server: program, _etcd: etcd }, address))
 }

@@ -5,7 +5,7 @@ pub mod consul;
 mod etcd;
 pub mod kubernetes;
 pub mod postgres;
-mod program;
+mod process;
 mod redis;
 mod zookeeper;
 
@@ -13,68 +13,69 @@ use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use clock::Clock;
+use clock::ProcessClock;
 use locksim_model::{ClientId, Fault, FaultKind, Protocol, ServerId, ServiceKind};
 use locksim_params::{Keyword, Resolved, Scenario};
-use program::Package;
-pub use program::Program;
+use process::Package;
+pub use process::ServerProcess;
 use tokio::net::TcpStream;
 use tokio::process::Command;
 use tokio::time::{sleep, timeout};
 
 use crate::sandbox::Sandbox;
-use crate::time::real;
+use crate::time::to_std;
 
 /// How long a server may take to answer for the first time.
-pub const START: Duration = Duration::from_secs(60);
+pub const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How long to wait for one answer of a server that may not be ready yet.
-const ATTEMPT: Duration = Duration::from_secs(2);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(2);
 
-const ONLY_CASES: &str =
+const BLACK_BOX_ONLY_HINT: &str =
     "add the link to crates/conformance/clients.json, and run `cargo xtask conformance clients`";
 
 /// The least jump of a clock that can be proven.
-const LEAST_JUMP: Duration = Duration::from_secs(2);
+const MIN_CLOCK_JUMP: Duration = Duration::from_secs(2);
 
 /// A client's place in a lock's queue, or its key on a server without a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Entry {
+pub struct LockEntry {
     /// The place: the lower, the earlier. Zero where there is no queue.
-    pub place: u64,
+    pub position: u64,
     /// The client that has it.
     pub client: ClientId,
 }
 
 /// The servers that a link needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Needs {
+pub struct ServerSpec {
     service: ServiceKind,
     /// How many servers: those of Redlock, or enough for another to take over.
-    servers: u8,
+    server_count: u8,
     /// The length of ZooKeeper's tick.
     tick: Duration,
     /// The longest session that it grants, if that is set.
     max_session: Option<Duration>,
     /// How far the replica is behind. If it is not given, it hears nothing once the run begins.
-    lag: Option<Duration>,
+    replication_lag: Option<Duration>,
     /// Whether a clock is to be set.
-    clock: bool,
+    adjustable_clock: bool,
     /// Whether a fault happens to a server, so that nobody else can use it.
-    alone: bool,
+    exclusive: bool,
 }
 
-impl Needs {
+impl ServerSpec {
     /// What this link needs.
-    pub fn of(resolved: &Resolved) -> Needs {
+    pub fn of(resolved: &Resolved) -> ServerSpec {
         let setup = resolved.setup();
         let faults = setup.faults;
         let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
-        let clock = any(|fault| fault.kind == FaultKind::Jump && fault.target.server().is_some());
+        let adjustable_clock =
+            any(|fault| fault.kind == FaultKind::ClockJump && fault.target.server().is_some());
         let restarts = any(|fault| fault.kind == FaultKind::Restart);
         let has_outage = any(|fault| fault.kind == FaultKind::Outage);
-        let servers = match resolved.setup().service.kind() {
+        let server_count = match resolved.setup().service.kind() {
             ServiceKind::Etcd | ServiceKind::ZooKeeper if fails_over || has_outage => 3,
             ServiceKind::Redis if fails_over => 2,
             ServiceKind::Etcd
@@ -88,37 +89,41 @@ impl Needs {
             | ServiceKind::Consul => resolved.setup().servers(),
         };
         let (tick, max_session) = match setup.service {
-            locksim_model::Service::ZooKeeper(it) => (real(it.tick), it.max_session.map(real)),
+            locksim_model::Service::ZooKeeper(it) => (to_std(it.tick), it.max_session.map(to_std)),
             _ => (Duration::ZERO, None),
         };
-        let lag =
-            if let Protocol::Keys(rules) = setup.profile().protocol { rules.lag } else { None };
+        let lag = if let Protocol::Keys(rules) = setup.profile().protocol {
+            rules.replication_lag
+        } else {
+            None
+        };
         // In that scenario the replica must not know of the lock, however busy the machine is.
-        let lag = lag.filter(|_| resolved.params().scenario != Scenario::Failover).map(real);
+        let replication_lag =
+            lag.filter(|_| resolved.params().scenario != Scenario::Failover).map(to_std);
         // Each run has a lock with another name, so several runs can share servers to which nothing
         // happens.
-        let alone = fails_over || clock || restarts || has_outage;
-        Needs {
+        let exclusive = fails_over || adjustable_clock || restarts || has_outage;
+        ServerSpec {
             service: resolved.setup().service.kind(),
-            servers,
+            server_count,
             tick,
             max_session,
-            lag,
-            clock,
-            alone,
+            replication_lag,
+            adjustable_clock,
+            exclusive,
         }
     }
 
     /// The same without a cluster: one server, those of Redlock, or Redis with a replica that is so far
     /// behind.
-    pub fn without_cluster(resolved: &Resolved, lag: Option<Duration>) -> Needs {
-        let servers = if lag.is_some() { 2 } else { resolved.setup().servers() };
-        Needs { servers, lag, ..Needs::of(resolved) }
+    pub fn without_cluster(resolved: &Resolved, replication_lag: Option<Duration>) -> ServerSpec {
+        let server_count = if replication_lag.is_some() { 2 } else { resolved.setup().servers() };
+        ServerSpec { server_count, replication_lag, ..ServerSpec::of(resolved) }
     }
 
     /// Whether servers with these needs can serve several runs at once.
     pub fn can_be_shared(self) -> bool {
-        !self.alone
+        !self.exclusive
     }
 }
 
@@ -139,12 +144,12 @@ impl Servers {
     /// # Errors
     ///
     /// Names what is not installed, or does not start.
-    pub async fn start(sandbox: &Sandbox, needs: Needs) -> Result<Servers> {
-        let count = usize::from(needs.servers);
+    pub async fn start(sandbox: &Sandbox, needs: ServerSpec) -> Result<Servers> {
+        let count = usize::from(needs.server_count);
         let starting = async {
             Ok(match needs.service {
                 ServiceKind::Etcd => {
-                    Servers::Etcd(etcd::Etcd::start(sandbox, count, needs.clock).await?)
+                    Servers::Etcd(etcd::Etcd::start(sandbox, count, needs.adjustable_clock).await?)
                 }
                 ServiceKind::ZooKeeper => {
                     let tick = needs.tick;
@@ -154,29 +159,31 @@ impl Servers {
                             count,
                             tick,
                             needs.max_session,
-                            needs.clock,
+                            needs.adjustable_clock,
                         )
                         .await?,
                     )
                 }
-                ServiceKind::Redis if count == 2 => {
-                    Servers::Redis(redis::Redis::start_with_replica(sandbox, needs.lag).await?)
-                }
-                ServiceKind::Redis | ServiceKind::Redlock => {
-                    Servers::Redis(redis::Redis::start(sandbox, count, needs.clock).await?)
-                }
+                ServiceKind::Redis if count == 2 => Servers::Redis(
+                    redis::Redis::start_with_replica(sandbox, needs.replication_lag).await?,
+                ),
+                ServiceKind::Redis | ServiceKind::Redlock => Servers::Redis(
+                    redis::Redis::start(sandbox, count, needs.adjustable_clock).await?,
+                ),
                 ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
                 ServiceKind::Kubernetes
                 | ServiceKind::Postgres
                 | ServiceKind::ShedLock
-                | ServiceKind::Consul => bail!(ONLY_CASES),
+                | ServiceKind::Consul => bail!(BLACK_BOX_ONLY_HINT),
             })
         };
-        let word = needs.service.word();
-        let _turn = sandbox.turn().await;
-        timeout(START, starting)
+        let word = needs.service.keyword();
+        let _turn = sandbox.lock_startup().await;
+        timeout(STARTUP_TIMEOUT, starting)
             .await
-            .with_context(|| format!("{word} does not answer within {} s", START.as_secs()))?
+            .with_context(|| {
+                format!("{word} does not answer within {} s", STARTUP_TIMEOUT.as_secs())
+            })?
             .with_context(|| format!("{word} cannot be started"))
     }
 
@@ -190,11 +197,11 @@ impl Servers {
     }
 
     /// Their processes.
-    pub fn programs(&mut self) -> Vec<&mut Program> {
+    pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
         match self {
-            Servers::Etcd(etcd) => etcd.programs(),
-            Servers::ZooKeeper(zookeeper) => zookeeper.programs(),
-            Servers::Redis(redis) => redis.programs(),
+            Servers::Etcd(etcd) => etcd.processes(),
+            Servers::ZooKeeper(zookeeper) => zookeeper.processes(),
+            Servers::Redis(redis) => redis.processes(),
         }
     }
 
@@ -206,8 +213,8 @@ impl Servers {
     /// If there is no other server.
     pub async fn fail_over(&mut self) -> Result<Option<SocketAddr>> {
         match self {
-            Servers::Etcd(etcd) => etcd.lose_leader().map(|()| None),
-            Servers::ZooKeeper(zookeeper) => zookeeper.lose_leader().map(|()| None),
+            Servers::Etcd(etcd) => etcd.kill_leader().map(|()| None),
+            Servers::ZooKeeper(zookeeper) => zookeeper.kill_leader().map(|()| None),
             Servers::Redis(redis) => redis.promote_replica().await.map(Some),
         }
     }
@@ -241,8 +248,8 @@ impl Servers {
     /// # Errors
     ///
     /// If that is not possible, or the jump would be too short to be proven.
-    pub fn jump(&mut self, server: ServerId, by: Duration) -> Result<()> {
-        ensure!(by >= LEAST_JUMP, "a jump of less than {LEAST_JUMP:?} could not be proven");
+    pub fn jump_clock(&mut self, server: ServerId, by: Duration) -> Result<()> {
+        ensure!(by >= MIN_CLOCK_JUMP, "a jump of less than {MIN_CLOCK_JUMP:?} could not be proven");
         self.clock(server).context("the server's clock was not prepared")?.jump(by)
     }
 
@@ -251,18 +258,18 @@ impl Servers {
     /// # Errors
     ///
     /// If it has not.
-    pub async fn prove_jump(&mut self, server: ServerId) -> Result<()> {
-        let set = self.clock(server).map(|clock| clock.ahead()).unwrap_or_default().as_secs_f64();
-        let shown = self.ahead(server).await?;
+    pub async fn verify_clock_jump(&mut self, server: ServerId) -> Result<()> {
+        let set = self.clock(server).map(|clock| clock.offset()).unwrap_or_default().as_secs_f64();
+        let shown = self.measure_clock_offset(server).await?;
         // etcd tells the time in whole seconds.
         ensure!(
-            (shown - set).abs() < LEAST_JUMP.as_secs_f64(),
+            (shown - set).abs() < MIN_CLOCK_JUMP.as_secs_f64(),
             "a server's clock was set {set} s ahead, and is {shown} s ahead"
         );
         Ok(())
     }
 
-    fn clock(&mut self, server: ServerId) -> Option<&mut Clock> {
+    fn clock(&mut self, server: ServerId) -> Option<&mut ProcessClock> {
         match self {
             Servers::Etcd(etcd) => etcd.clock(),
             Servers::ZooKeeper(zookeeper) => zookeeper.clock(),
@@ -271,7 +278,7 @@ impl Servers {
     }
 
     /// How many seconds a server's wall clock is ahead of the machine's, as the server tells it.
-    async fn ahead(&mut self, server: ServerId) -> Result<f64> {
+    async fn measure_clock_offset(&mut self, server: ServerId) -> Result<f64> {
         let shown = match self {
             Servers::Etcd(etcd) => etcd.wall_clock().await?,
             Servers::ZooKeeper(zookeeper) => zookeeper.wall_clock().await?,
@@ -289,45 +296,43 @@ impl Servers {
     /// # Errors
     ///
     /// If they do not answer.
-    pub async fn witness(&self, lock: &str) -> Result<Vec<Witness>> {
+    pub async fn probes(&self, lock: &str) -> Result<Vec<Probe>> {
         Ok(match self {
-            Servers::Etcd(etcd) => vec![Witness::Etcd(etcd.witness(lock).await?)],
+            Servers::Etcd(etcd) => vec![Probe::Etcd(etcd.probe(lock).await?)],
             Servers::ZooKeeper(zookeeper) => {
-                vec![Witness::ZooKeeper(zookeeper.witness(lock).await?)]
+                vec![Probe::ZooKeeper(zookeeper.probe(lock).await?)]
             }
-            Servers::Redis(redis) => {
-                redis.witnesses(lock).into_iter().map(Witness::Redis).collect()
-            }
+            Servers::Redis(redis) => redis.probes(lock).into_iter().map(Probe::Redis).collect(),
         })
     }
 }
 
 /// Looks at a lock on one server, or on the service as a whole.
 #[expect(clippy::large_enum_variant, reason = "there are only a few of them")]
-pub enum Witness {
+pub enum Probe {
     /// A client of etcd.
-    Etcd(etcd::Witness),
+    Etcd(etcd::EtcdProbe),
     /// A session of ZooKeeper.
-    ZooKeeper(zookeeper::Witness),
+    ZooKeeper(zookeeper::ZooKeeperProbe),
     /// A connection to a server of Redis.
-    Redis(redis::Witness),
+    Redis(redis::RedisProbe),
 }
 
-impl Witness {
+impl Probe {
     /// Looks at the server with this address from now on. Only a witness of Redis does that.
-    pub fn turn_to(&mut self, address: SocketAddr) {
+    pub fn redirect(&mut self, address: SocketAddr) {
         match self {
-            Witness::Redis(witness) => witness.turn_to(address),
-            Witness::Etcd(_) | Witness::ZooKeeper(_) => {}
+            Probe::Redis(witness) => witness.redirect(address),
+            Probe::Etcd(_) | Probe::ZooKeeper(_) => {}
         }
     }
 
     /// Who holds the lock or waits for it; nothing if the service does not answer.
-    pub async fn look(&mut self) -> Option<Vec<Entry>> {
+    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
         match self {
-            Witness::Etcd(witness) => witness.look().await,
-            Witness::ZooKeeper(witness) => witness.look().await,
-            Witness::Redis(witness) => witness.look().await,
+            Probe::Etcd(witness) => witness.poll().await,
+            Probe::ZooKeeper(witness) => witness.poll().await,
+            Probe::Redis(witness) => witness.poll().await,
         }
     }
 }
@@ -346,36 +351,37 @@ pub async fn version(sandbox: &Sandbox, service: ServiceKind) -> Result<String> 
         ServiceKind::Kubernetes
         | ServiceKind::Postgres
         | ServiceKind::ShedLock
-        | ServiceKind::Consul => bail!(ONLY_CASES),
+        | ServiceKind::Consul => bail!(BLACK_BOX_ONLY_HINT),
     }
 }
 
 /// Tries something again and again until it works, or one of the programs that it needs has ended.
 /// The caller sets the time limit.
-async fn until_it_works<'a, T, F: Future<Output = Result<T>>>(
-    programs: impl IntoIterator<Item = &'a mut Program>,
+async fn retry_until_ready<'a, T, F: Future<Output = Result<T>>>(
+    programs: impl IntoIterator<Item = &'a mut ServerProcess>,
     mut attempt: impl FnMut() -> F,
 ) -> Result<T> {
-    let mut programs: Vec<&mut Program> = programs.into_iter().collect();
+    let mut programs: Vec<&mut ServerProcess> = programs.into_iter().collect();
     loop {
         // A server that has only just begun may take a question and never answer it.
-        if let Ok(Ok(result)) = timeout(ATTEMPT, attempt()).await {
+        if let Ok(Ok(result)) = timeout(ATTEMPT_TIMEOUT, attempt()).await {
             return Ok(result);
         }
         for program in &mut programs {
-            program.require_running()?;
+            program.ensure_running()?;
         }
         sleep(Duration::from_millis(20)).await;
     }
 }
 
 /// Waits until a program accepts connections. The caller sets the time limit.
-async fn until_it_listens(program: &mut Program, address: SocketAddr) -> Result<()> {
-    until_it_works([program], || async { Ok(TcpStream::connect(address).await.map(drop)?) }).await
+async fn wait_until_listening(program: &mut ServerProcess, address: SocketAddr) -> Result<()> {
+    retry_until_ready([program], || async { Ok(TcpStream::connect(address).await.map(drop)?) })
+        .await
 }
 
 /// Runs a command to its end. An error has what the command said.
-pub async fn complete(command: &mut Command) -> Result<()> {
+pub async fn run_to_completion(command: &mut Command) -> Result<()> {
     let name = command.as_std().get_program().display().to_string();
     let output = command.output().await.with_context(|| format!("{name} cannot be started"))?;
     ensure!(
@@ -387,6 +393,6 @@ pub async fn complete(command: &mut Command) -> Result<()> {
 }
 
 /// The client with this number.
-fn client(number: usize) -> Option<ClientId> {
-    ClientId::first(ClientId::MOST).nth(number)
+fn client_by_index(number: usize) -> Option<ClientId> {
+    ClientId::first(ClientId::MAX).nth(number)
 }

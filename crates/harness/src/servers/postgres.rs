@@ -8,10 +8,10 @@ use anyhow::{Context as _, Result};
 use locksim_model::ClientId;
 use rustix::process::{Signal, kill_process};
 
-use super::{Package, Program, complete, until_it_listens, until_it_works};
+use super::{Package, ServerProcess, retry_until_ready, run_to_completion, wait_until_listening};
 use crate::sandbox::Sandbox;
 
-const TABLE: &str = "CREATE TABLE writes (client text)";
+const CREATE_TABLE_SQL: &str = "CREATE TABLE writes (client text)";
 
 /// A primary, perhaps with a standby or behind PgBouncer.
 pub struct Postgres {
@@ -23,33 +23,37 @@ pub struct Postgres {
 struct Server {
     address: SocketAddr,
     folder: PathBuf,
-    program: Program,
+    process: ServerProcess,
 }
 
 impl Postgres {
     /// Starts a primary with the table that our own script writes to.
     pub async fn start(sandbox: &Sandbox) -> Result<Postgres> {
-        let folder = sandbox.folder("postgres")?;
+        let folder = sandbox.create_dir("postgres")?;
         let options = ["data", "--auth=trust", "--no-sync", "--no-locale", "--username=postgres"];
-        complete(sandbox.unprivileged(tool("initdb")?, &folder)?.args(options)).await?;
+        run_to_completion(
+            sandbox.unprivileged_command(find_binary("initdb")?, &folder)?.args(options),
+        )
+        .await?;
         let primary = Server::start(sandbox, folder).await?;
-        execute(sandbox, primary.address, TABLE).await?;
+        execute(sandbox, primary.address, CREATE_TABLE_SQL).await?;
         Ok(Postgres { primary, standby: None, pool: None })
     }
 
     /// Adds a standby with streaming replication.
     pub async fn add_standby(&mut self, sandbox: &Sandbox) -> Result<()> {
-        let folder = sandbox.folder("standby")?;
-        let mut copy = sandbox.unprivileged(tool("pg_basebackup")?, &folder)?;
+        let folder = sandbox.create_dir("standby")?;
+        let mut copy = sandbox.unprivileged_command(find_binary("pg_basebackup")?, &folder)?;
         copy.args(["--pgdata=data", "--write-recovery-conf", "--checkpoint=fast", "--no-sync"]);
-        complete(copy.args(["--dbname", &url(self.primary.address)])).await?;
+        run_to_completion(copy.args(["--dbname", &url(self.primary.address)])).await?;
         self.standby = Some(Server::start(sandbox, folder).await?);
         Ok(())
     }
 
     /// Puts PgBouncer in transaction mode in front of the primary.
     pub async fn add_pool(&mut self, sandbox: &Sandbox) -> Result<()> {
-        let (address, ip, folder) = (sandbox.address(), sandbox.ip(), sandbox.folder("pgbouncer")?);
+        let (address, ip, folder) =
+            (sandbox.allocate_address(), sandbox.ip(), sandbox.create_dir("pgbouncer")?);
         let settings = format!(
             "[databases]\npostgres = host={ip} port={} user=postgres\n[pgbouncer]\n\
              listen_addr = {ip}\nlisten_port = {}\nunix_socket_dir =\nauth_type = any\n\
@@ -58,12 +62,12 @@ impl Postgres {
             address.port(),
         );
         fs::write(folder.join("pool.ini"), settings)?;
-        let mut command = sandbox.unprivileged("/usr/sbin/pgbouncer", &folder)?;
+        let mut command = sandbox.unprivileged_command("/usr/sbin/pgbouncer", &folder)?;
         command.arg("pool.ini");
-        let mut program =
-            Program::start(command, Package::Debian("pgbouncer"), &folder.join("log"))?;
-        until_it_listens(&mut program, address).await?;
-        self.pool = Some(Server { address, folder, program });
+        let mut process =
+            ServerProcess::start(command, Package::Debian("pgbouncer"), &folder.join("log"))?;
+        wait_until_listening(&mut process, address).await?;
+        self.pool = Some(Server { address, folder, process });
         Ok(())
     }
 
@@ -73,7 +77,7 @@ impl Postgres {
     }
 
     /// Ends a client's session, as an administrator would.
-    pub async fn terminate(&self, sandbox: &Sandbox, client: ClientId) -> Result<()> {
+    pub async fn terminate_session(&self, sandbox: &Sandbox, client: ClientId) -> Result<()> {
         let statement = format!(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{client}'"
         );
@@ -98,24 +102,24 @@ impl Postgres {
 
 impl Server {
     async fn start(sandbox: &Sandbox, folder: PathBuf) -> Result<Server> {
-        let address = sandbox.address();
-        let mut command = sandbox.unprivileged(tool("postgres")?, &folder)?;
+        let address = sandbox.allocate_address();
+        let mut command = sandbox.unprivileged_command(find_binary("postgres")?, &folder)?;
         command.args(["-D", "data", "-k", "", "--dynamic_shared_memory_type=mmap"]).args([
             "-h",
             &address.ip().to_string(),
             "-p",
             &address.port().to_string(),
         ]);
-        let mut program =
-            Program::start(command, Package::Debian("postgresql"), &folder.join("log"))?;
-        until_it_works([&mut program], || execute(sandbox, address, "SELECT")).await?;
-        Ok(Server { address, folder, program })
+        let mut process =
+            ServerProcess::start(command, Package::Debian("postgresql"), &folder.join("log"))?;
+        retry_until_ready([&mut process], || execute(sandbox, address, "SELECT")).await?;
+        Ok(Server { address, folder, process })
     }
 
     /// An immediate shutdown, without a checkpoint.
     async fn stop(mut self) -> Result<()> {
-        kill_process(self.program.pid(), Signal::QUIT)?;
-        self.program.gone().await?;
+        kill_process(self.process.pid(), Signal::QUIT)?;
+        self.process.wait_for_exit().await?;
         Ok(fs::remove_dir_all(self.folder)?)
     }
 }
@@ -125,11 +129,17 @@ fn url(address: SocketAddr) -> String {
 }
 
 async fn execute(sandbox: &Sandbox, address: SocketAddr, statement: &str) -> Result<()> {
-    complete(sandbox.command(tool("psql")?).args(["-X", "-c", statement, &url(address)])).await
+    run_to_completion(sandbox.command(find_binary("psql")?).args([
+        "-X",
+        "-c",
+        statement,
+        &url(address),
+    ]))
+    .await
 }
 
 /// Debian keeps the programs of each release in a folder that is not on the `PATH`.
-fn tool(name: &str) -> Result<PathBuf> {
+fn find_binary(name: &str) -> Result<PathBuf> {
     let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let found = releases.map(|it| it.path().join("bin").join(name)).filter(|it| it.exists()).max();
     found.context("PostgreSQL is not installed (on Debian: `apt-get install postgresql`)")

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result, bail, ensure};
 use redis::aio::MultiplexedConnection;
 use tokio::time::timeout;
 
-use super::{Clock, Entry, Package, Program, client, until_it_works};
+use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 
@@ -23,9 +23,9 @@ pub struct Redis {
 
 struct Server {
     address: SocketAddr,
-    program: Program,
+    process: ServerProcess,
 
-    clock: Option<Clock>,
+    clock: Option<ProcessClock>,
 }
 
 struct Replica {
@@ -37,7 +37,7 @@ struct Replica {
 impl Server {
     /// Starts a server that keeps nothing on disk.
     async fn start(sandbox: &Sandbox, clock: bool, arguments: &[String]) -> Result<Server> {
-        let (address, folder) = (sandbox.address(), sandbox.folder("redis")?);
+        let (address, folder) = (sandbox.allocate_address(), sandbox.create_dir("redis")?);
         let mut command = sandbox.command("redis-server");
         command
             .args(["--bind", &address.ip().to_string(), "--port", &address.port().to_string()])
@@ -45,13 +45,13 @@ impl Server {
             .args(arguments)
             .arg("--dir")
             .arg(&folder);
-        let mut program = Program::start(command, PACKAGE, &folder.join("log"))?;
-        until_it_works([&mut program], || connect(address)).await?;
+        let mut process = ServerProcess::start(command, PACKAGE, &folder.join("log"))?;
+        retry_until_ready([&mut process], || connect(address)).await?;
         let clock = match clock {
-            true => Some(Clock::of(program.pid()).await?),
+            true => Some(ProcessClock::attach(process.pid()).await?),
             false => None,
         };
-        Ok(Server { address, program, clock })
+        Ok(Server { address, process, clock })
     }
 }
 
@@ -75,12 +75,12 @@ impl Redis {
     pub async fn start_with_replica(sandbox: &Sandbox, lag: Option<Duration>) -> Result<Redis> {
         let primary = Server::start(sandbox, false, &[]).await?;
         let way = lag.unwrap_or_default();
-        let replication = Proxy::open(sandbox.address(), primary.address, way).await?;
+        let replication = Proxy::open(sandbox.allocate_address(), primary.address, way).await?;
         let to = replication.address();
         let arguments = ["--replicaof".into(), to.ip().to_string(), to.port().to_string()];
         let mut server = Server::start(sandbox, false, &arguments).await?;
         let address = server.address;
-        until_it_works([&mut server.program], || async {
+        retry_until_ready([&mut server.process], || async {
             let mut connection = connect(address).await?;
             let info: String =
                 redis::cmd("INFO").arg("replication").query_async(&mut connection).await?;
@@ -89,7 +89,7 @@ impl Redis {
         })
         .await?;
         if lag.is_none() {
-            replication.cut();
+            replication.partition();
         }
         let replica = Some(Replica { server, replication });
         Ok(Redis { servers: vec![primary], replica })
@@ -101,8 +101,8 @@ impl Redis {
     }
 
     /// Their processes, without that of a replica.
-    pub fn programs(&mut self) -> Vec<&mut Program> {
-        self.servers.iter_mut().map(|server| &mut server.program).collect()
+    pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
+        self.servers.iter_mut().map(|server| &mut server.process).collect()
     }
 
     /// The address of the replica, and its way to the primary.
@@ -116,9 +116,9 @@ impl Redis {
             bail!("there is no replica to take over");
         };
         // What is on its way to the replica is lost.
-        replication.cut();
+        replication.partition();
         for primary in &mut self.servers {
-            primary.program.kill()?;
+            primary.process.kill()?;
         }
         let mut connection = connect(server.address).await?;
         let () = redis::cmd("REPLICAOF").arg("NO").arg("ONE").query_async(&mut connection).await?;
@@ -130,23 +130,23 @@ impl Redis {
 
     /// Ends a server.
     pub fn stop(&mut self, index: usize) -> Result<()> {
-        self.servers.get_mut(index).context("there is no such server")?.program.kill()
+        self.servers.get_mut(index).context("there is no such server")?.process.kill()
     }
 
     /// Restarts a server that has ended, at the same address.
     pub async fn restart(&mut self, index: usize) -> Result<()> {
         let server = self.servers.get_mut(index).context("there is no such server")?;
-        server.program.restart().await?;
+        server.process.restart().await?;
         let address = server.address;
-        let back = until_it_works([&mut server.program], || connect(address));
+        let back = retry_until_ready([&mut server.process], || connect(address));
         timeout(Duration::from_secs(5), back).await.context("Redis does not come back")??;
         if server.clock.is_some() {
-            server.clock = Some(Clock::of(server.program.pid()).await?);
+            server.clock = Some(ProcessClock::attach(server.process.pid()).await?);
         }
         Ok(())
     }
 
-    pub fn clock(&mut self, index: usize) -> Option<&mut Clock> {
+    pub fn clock(&mut self, index: usize) -> Option<&mut ProcessClock> {
         self.servers.get_mut(index)?.clock.as_mut()
     }
 
@@ -159,8 +159,8 @@ impl Redis {
     }
 
     /// The witnesses that look at the lock's key, one at each server.
-    pub fn witnesses(&self, lock: &str) -> Vec<Witness> {
-        let witness = |server: &Server| Witness {
+    pub fn probes(&self, lock: &str) -> Vec<RedisProbe> {
+        let witness = |server: &Server| RedisProbe {
             address: server.address,
             key: lock.to_owned(),
             connection: None,
@@ -170,19 +170,19 @@ impl Redis {
 }
 
 /// Reads the key of a lock.
-pub struct Witness {
+pub struct RedisProbe {
     address: SocketAddr,
     key: String,
     connection: Option<MultiplexedConnection>,
 }
 
-impl Witness {
+impl RedisProbe {
     /// Looks at another server from now on.
-    pub fn turn_to(&mut self, address: SocketAddr) {
+    pub fn redirect(&mut self, address: SocketAddr) {
         (self.address, self.connection) = (address, None);
     }
 
-    pub async fn look(&mut self) -> Option<Vec<Entry>> {
+    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
         let mut connection = match self.connection.take() {
             Some(connection) => connection,
             None => connect(self.address).await.ok()?,
@@ -192,8 +192,8 @@ impl Witness {
         self.connection = Some(connection);
         // A lock's value begins with the number of its client.
         let digit = value.and_then(|value| value.chars().next()?.to_digit(10));
-        let client = digit.and_then(|digit| client(digit as usize));
-        Some(client.map(|client| Entry { place: 0, client }).into_iter().collect())
+        let client = digit.and_then(|digit| client_by_index(digit as usize));
+        Some(client.map(|client| LockEntry { position: 0, client }).into_iter().collect())
     }
 }
 

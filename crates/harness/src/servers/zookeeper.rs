@@ -9,29 +9,29 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use zookeeper_client::{Acls, Client, CreateMode, Error};
 
-use super::{Clock, Entry, Package, Program, client, until_it_works};
+use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
 use crate::sandbox::Sandbox;
 
 /// The package of Debian that has Java, which ZooKeeper runs on.
 const PACKAGE: Package = Package::Debian("default-jre-headless");
 
 /// Where Debian's package puts the program.
-const PROGRAM: &str = "/usr/share/java/zookeeper.jar";
+const JAR_PATH: &str = "/usr/share/java/zookeeper.jar";
 
 /// The session timeout of the witnesses. It is so long that no fault of the run ends their session.
-const LONG: Duration = Duration::from_secs(30);
+const PROBE_SESSION_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Servers of an ensemble.
 pub struct ZooKeeper {
     servers: Vec<Server>,
     /// The place of the leader among them.
     leader: usize,
-    clock: Option<Clock>,
+    clock: Option<ProcessClock>,
 }
 
 struct Server {
     address: SocketAddr,
-    program: Program,
+    process: ServerProcess,
 }
 
 impl ZooKeeper {
@@ -44,19 +44,20 @@ impl ZooKeeper {
         clock: bool,
     ) -> Result<ZooKeeper> {
         ensure!(
-            fs::exists(PROGRAM)?,
+            fs::exists(JAR_PATH)?,
             "ZooKeeper is not installed (on Debian: `apt-get install zookeeper`)"
         );
         let mut ensemble = String::new();
         if count > 1 {
             for number in 1..=count {
-                let (peer, election) = (sandbox.address(), sandbox.address().port());
+                let (peer, election) =
+                    (sandbox.allocate_address(), sandbox.allocate_address().port());
                 ensemble += &format!("server.{number}={peer}:{election}\n");
             }
         }
         let (mut addresses, mut programs) = (Vec::new(), Vec::new());
         for number in 1..=count {
-            let (address, folder) = (sandbox.address(), sandbox.folder("zookeeper")?);
+            let (address, folder) = (sandbox.allocate_address(), sandbox.create_dir("zookeeper")?);
             let settings = format!(
                 "tickTime={}\ninitLimit=20\nsyncLimit=10\ndataDir={}\nclientPort={}\n\
                  clientPortAddress={}\nadmin.enableServer=false\n4lw.commands.whitelist=srvr\n\
@@ -74,21 +75,21 @@ impl ZooKeeper {
             command
                 .args(["-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"])
                 .args(["-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.forceSync=no"])
-                .args(["-cp", PROGRAM, "org.apache.zookeeper.server.quorum.QuorumPeerMain"])
+                .args(["-cp", JAR_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain"])
                 .arg(&file);
-            programs.push(Program::start(command, PACKAGE, &folder.join("log"))?);
+            programs.push(ServerProcess::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
-        let leader = until_it_works(&mut programs, || leader(&addresses)).await?;
+        let leader = retry_until_ready(&mut programs, || find_leader(&addresses)).await?;
         // The first session takes longer, since Java loads what it uses.
         let all: Vec<String> = addresses.iter().map(ToString::to_string).collect();
         let all = all.join(",");
-        until_it_works(&mut programs, || async { Ok(Client::connect(&all).await?) }).await?;
+        retry_until_ready(&mut programs, || async { Ok(Client::connect(&all).await?) }).await?;
         let clock = match clock {
-            true => Some(Clock::of(programs[leader].pid()).await?),
+            true => Some(ProcessClock::attach(programs[leader].pid()).await?),
             false => None,
         };
-        let server = |(address, program)| Server { address, program };
+        let server = |(address, process)| Server { address, process };
         let servers = addresses.into_iter().zip(programs).map(server).collect();
         Ok(ZooKeeper { servers, leader, clock })
     }
@@ -102,19 +103,19 @@ impl ZooKeeper {
     }
 
     /// Their processes.
-    pub fn programs(&mut self) -> Vec<&mut Program> {
-        self.servers.iter_mut().map(|server| &mut server.program).collect()
+    pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
+        self.servers.iter_mut().map(|server| &mut server.process).collect()
     }
 
     /// Ends the leader.
-    pub fn lose_leader(&mut self) -> Result<()> {
+    pub fn kill_leader(&mut self) -> Result<()> {
         if self.servers.len() == 1 {
             bail!("there is no other server to take over");
         }
-        self.servers[self.leader].program.kill()
+        self.servers[self.leader].process.kill()
     }
 
-    pub fn clock(&mut self) -> Option<&mut Clock> {
+    pub fn clock(&mut self) -> Option<&mut ProcessClock> {
         self.clock.as_mut()
     }
 
@@ -129,20 +130,21 @@ impl ZooKeeper {
     }
 
     /// A witness that looks at a lock. Also makes the folder for the lock's znodes.
-    pub async fn witness(&self, lock: &str) -> Result<Witness> {
+    pub async fn probe(&self, lock: &str) -> Result<ZooKeeperProbe> {
         let addresses: Vec<String> = self.addresses().iter().map(ToString::to_string).collect();
-        let connector = Client::connector().with_session_timeout(LONG);
+        let connector = Client::connector().with_session_timeout(PROBE_SESSION_TIMEOUT);
         let client = connector.connect(&addresses.join(",")).await?;
-        let folder = format!("/{lock}");
-        match client.mkdir(&folder, &CreateMode::Persistent.with_acls(Acls::anyone_all())).await {
-            Ok(()) | Err(Error::NodeExists) => Ok(Witness { client, folder }),
+        let lock_path = format!("/{lock}");
+        match client.mkdir(&lock_path, &CreateMode::Persistent.with_acls(Acls::anyone_all())).await
+        {
+            Ok(()) | Err(Error::NodeExists) => Ok(ZooKeeperProbe { client, lock_path }),
             Err(error) => Err(error).context("ZooKeeper takes no folder"),
         }
     }
 }
 
 /// The place of the leader, or of the only server, once all of them serve.
-async fn leader(servers: &[SocketAddr]) -> Result<usize> {
+async fn find_leader(servers: &[SocketAddr]) -> Result<usize> {
     let mut leader = None;
     for (place, &server) in servers.iter().enumerate() {
         let status = status(server).await?;
@@ -164,18 +166,21 @@ async fn status(address: SocketAddr) -> Result<String> {
 }
 
 /// Reads the znodes of a lock.
-pub struct Witness {
+pub struct ZooKeeperProbe {
     client: Client,
-    folder: String,
+    lock_path: String,
 }
 
-impl Witness {
-    pub async fn look(&mut self) -> Option<Vec<Entry>> {
-        let names = self.client.list_children(&self.folder).await.ok()?;
+impl ZooKeeperProbe {
+    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
+        let names = self.client.list_children(&self.lock_path).await.ok()?;
         // A znode is called lock-0-0000000007: its client's number, and its place in the queue.
         let entry = |name: &String| {
             let (client_, place) = name.strip_prefix("lock-")?.split_once('-')?;
-            Some(Entry { place: place.parse().ok()?, client: client(client_.parse().ok()?)? })
+            Some(LockEntry {
+                position: place.parse().ok()?,
+                client: client_by_index(client_.parse().ok()?)?,
+            })
         };
         Some(names.iter().filter_map(entry).collect())
     }

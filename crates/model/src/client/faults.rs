@@ -4,24 +4,24 @@ use super::{Client, Input, Phase};
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
 use crate::event::EventKind;
-use crate::fault::{Direction, FaultKind};
+use crate::fault::{ClockDirection, FaultKind};
 use crate::node::Node;
 use crate::service::LeaseClock;
 use crate::time::Duration;
 
 /// What faults have left behind in a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Condition {
+pub struct FaultState {
     /// How many pauses it is in at the same time.
-    pub pauses: u32,
+    pub active_pauses: u32,
     /// What came in while it was paused.
     pub(super) deferred: Vec<Input>,
     /// How many hangs it is in at the same time.
-    pub hangs: u8,
+    pub active_hangs: u8,
     /// Whether its releases fail.
-    pub leaks: bool,
+    pub leaks_lock: bool,
     /// Whether it was told to shut down.
-    pub is_stopping: bool,
+    pub is_shutting_down: bool,
 }
 
 impl Client {
@@ -31,20 +31,20 @@ impl Client {
             FaultKind::Pause => self.pause(length, context),
             FaultKind::Crash => self.crash(context),
             FaultKind::Hang => self.hang(context),
-            FaultKind::Stop => self.stop(context),
-            FaultKind::Leak => self.condition.leaks = true,
+            FaultKind::Shutdown => self.request_shutdown(context),
+            FaultKind::ReleaseFailure => self.fault_state.leaks_lock = true,
             // These need the network or the service, so `world/faults.rs` begins and ends them.
             FaultKind::Delay
             | FaultKind::Partition
-            | FaultKind::Jump
+            | FaultKind::ClockJump
             | FaultKind::Restart
             | FaultKind::Failover
-            | FaultKind::Lose
-            | FaultKind::Back
-            | FaultKind::Split
+            | FaultKind::MessageLoss
+            | FaultKind::ClockRollback
+            | FaultKind::SplitBrain
             | FaultKind::Outage
-            | FaultKind::Refuse
-            | FaultKind::Forget
+            | FaultKind::RefusingOutage
+            | FaultKind::StateLossOutage
             | FaultKind::Revoke => {}
         }
     }
@@ -55,59 +55,59 @@ impl Client {
             FaultKind::Pause => self.resume(context),
             FaultKind::Hang => self.end_hang(context),
             FaultKind::Crash
-            | FaultKind::Leak
-            | FaultKind::Stop
+            | FaultKind::ReleaseFailure
+            | FaultKind::Shutdown
             | FaultKind::Delay
             | FaultKind::Partition
-            | FaultKind::Jump
+            | FaultKind::ClockJump
             | FaultKind::Restart
             | FaultKind::Failover
-            | FaultKind::Lose
-            | FaultKind::Back
-            | FaultKind::Split
+            | FaultKind::MessageLoss
+            | FaultKind::ClockRollback
+            | FaultKind::SplitBrain
             | FaultKind::Outage
-            | FaultKind::Refuse
-            | FaultKind::Forget
+            | FaultKind::RefusingOutage
+            | FaultKind::StateLossOutage
             | FaultKind::Revoke => {}
         }
     }
 
     /// The client stops doing anything.
-    fn pause(&mut self, length: Duration, context: &mut Context) {
-        if self.is_over() {
+    fn pause(&mut self, duration: Duration, context: &mut Context) {
+        if self.has_exited() {
             return;
         }
-        self.condition.pauses += 1;
-        if self.condition.pauses > 1 {
+        self.fault_state.active_pauses += 1;
+        if self.fault_state.active_pauses > 1 {
             return;
         }
-        context.emit(Node::Client(self.id), EventKind::Paused { length });
-        if let Phase::Working { ends } = self.phase {
-            self.phase = Phase::Suspended { left: ends.since(context.now) };
+        context.emit(Node::Client(self.id), EventKind::Paused { duration });
+        if let Phase::Working { ends_at } = self.phase {
+            self.phase = Phase::Suspended { remaining: ends_at.since(context.now) };
         }
     }
 
     /// A pause is over. What came in meanwhile is handled in the order in which it came.
     fn resume(&mut self, context: &mut Context) {
-        if self.is_over() {
+        if self.has_exited() {
             return;
         }
-        self.condition.pauses = self.condition.pauses.saturating_sub(1);
-        if self.condition.pauses > 0 {
+        self.fault_state.active_pauses = self.fault_state.active_pauses.saturating_sub(1);
+        if self.fault_state.active_pauses > 0 {
             return;
         }
-        context.emit(Node::Client(self.id), EventKind::Woke);
-        if let Phase::Suspended { left } = self.phase {
-            self.work(left, context);
+        context.emit(Node::Client(self.id), EventKind::Resumed);
+        if let Phase::Suspended { remaining } = self.phase {
+            self.work_for(remaining, context);
         }
-        for input in std::mem::take(&mut self.condition.deferred) {
-            self.take(input, context);
+        for input in std::mem::take(&mut self.fault_state.deferred) {
+            self.dispatch(input, context);
         }
     }
 
     /// The client dies. What it has sent is on its way and arrives.
     fn crash(&mut self, context: &mut Context) {
-        if !self.is_over() {
+        if !self.has_exited() {
             context.emit(Node::Client(self.id), EventKind::Crashed);
             self.exit(context);
         }
@@ -116,27 +116,27 @@ impl Client {
     fn exit(&mut self, context: &mut Context) {
         let was_releasing = matches!(self.phase, Phase::Releasing | Phase::Idle);
         self.phase = Phase::Dead;
-        self.protocol.exit(context);
-        if self.protocol.ends_with_process() {
+        self.protocol.on_process_exit(context);
+        if self.protocol.is_released_on_exit() {
             // No lease outlives the process.
-            if let Some(hold) = &mut self.hold {
-                hold.until = context.now;
+            if let Some(hold) = &mut self.held_lock {
+                hold.local_deadline = context.now;
                 if !was_releasing {
-                    self.note_end_of_promise(context);
+                    self.record_local_lease_expiry(context);
                 }
             }
         }
     }
 
     /// The kernel of a dead process goes on closing its connection.
-    pub(super) fn after_exit(&mut self, input: Input, context: &mut Context) {
-        if self.protocol.ends_with_process() {
+    pub(super) fn handle_after_exit(&mut self, input: Input, context: &mut Context) {
+        if self.protocol.is_released_on_exit() {
             match input {
                 Input::Timer(timer) => self.protocol.on_timer(timer, context),
                 Input::Message { from: Node::Server(server), message } => {
                     self.protocol.on_message(server, message, &self.clock, context)
                 }
-                Input::Message { .. } | Input::HangOver | Input::Stop => None,
+                Input::Message { .. } | Input::HangEnded | Input::Shutdown => None,
             };
         }
     }
@@ -145,61 +145,61 @@ impl Client {
     /// little. Returns the clock if it has changed.
     pub fn set_clock(
         &mut self,
-        to: Direction,
+        direction: ClockDirection,
         by: Duration,
         rate: Option<Ppm>,
         own: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
-        if self.is_over() {
+        if self.has_exited() {
             return None;
         }
         let notices = rate.is_some() || own == LeaseClock::Wall;
-        context.emit(Node::Client(self.id), EventKind::ClockSet { to, by, rate });
+        context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });
         if notices {
-            self.clock.set(context.now, to, by, rate);
+            self.clock.adjust(context.now, direction, by, rate);
             self.schedule_clock_check(context);
         }
         notices.then_some(self.clock)
     }
 
     /// Whether its clock was ever set.
-    pub fn has_set_clock(&self) -> bool {
-        self.clock.was_set()
+    pub fn was_clock_adjusted(&self) -> bool {
+        self.clock.was_adjusted()
     }
 
     /// Its work stands still from now on.
     fn hang(&mut self, context: &mut Context) {
-        self.condition.hangs += 1;
-        if let Phase::Working { ends } = self.phase {
-            self.work(ends.since(context.now), context);
+        self.fault_state.active_hangs += 1;
+        if let Phase::Working { ends_at } = self.phase {
+            self.work_for(ends_at.since(context.now), context);
         }
     }
 
     /// A hang is over.
     fn end_hang(&mut self, context: &mut Context) {
-        self.condition.hangs = self.condition.hangs.saturating_sub(1);
-        self.take(Input::HangOver, context);
+        self.fault_state.active_hangs = self.fault_state.active_hangs.saturating_sub(1);
+        self.dispatch(Input::HangEnded, context);
     }
 
-    pub(super) fn recover(&mut self, context: &mut Context) {
-        if let (Phase::Hung { left }, 0) = (self.phase, self.condition.hangs) {
-            context.emit(Node::Client(self.id), EventKind::Recovered);
-            self.work(left, context);
-            self.stop_if_lease_over(context);
+    pub(super) fn recover_from_hang(&mut self, context: &mut Context) {
+        if let (Phase::Hung { remaining }, 0) = (self.phase, self.fault_state.active_hangs) {
+            context.emit(Node::Client(self.id), EventKind::HangEnded);
+            self.work_for(remaining, context);
+            self.abort_if_lease_expired(context);
         }
     }
 
     /// Its release has failed. The program does not notice, and the library is never told.
-    pub(super) fn leak(&mut self, context: &mut Context) {
-        let is_kept = self.protocol.keeps_lock() && !self.condition.is_stopping;
-        context.emit(Node::Client(self.id), EventKind::ReleaseFailed { is_kept });
-        if is_kept {
-            context.faults.note(context.now);
+    pub(super) fn leak_lock(&mut self, context: &mut Context) {
+        let keeps_lock = self.protocol.keeps_lock_alive() && !self.fault_state.is_shutting_down;
+        context.emit(Node::Client(self.id), EventKind::ReleaseFailed { keeps_lock });
+        if keeps_lock {
+            context.faults.record_activity(context.now);
             context.faults.extend_horizon(context.now);
-            (self.phase, self.hold) = (Phase::Leaking, None);
+            (self.phase, self.held_lock) = (Phase::Leaking, None);
             self.protocol.abandon(context);
-        } else if self.condition.is_stopping {
+        } else if self.fault_state.is_shutting_down {
             self.exit(context);
         } else {
             self.on_released(context);
@@ -207,20 +207,20 @@ impl Client {
     }
 
     /// It is told to shut down. A frozen client handles that when it wakes up, as with a signal.
-    fn stop(&mut self, context: &mut Context) {
-        self.take(Input::Stop, context);
+    fn request_shutdown(&mut self, context: &mut Context) {
+        self.dispatch(Input::Shutdown, context);
     }
 
     pub(super) fn shut_down(&mut self, context: &mut Context) {
-        if std::mem::replace(&mut self.condition.is_stopping, true) {
+        if std::mem::replace(&mut self.fault_state.is_shutting_down, true) {
             return;
         }
-        let releases = self.protocol.options().releases_when_cancelled;
-        context.emit(Node::Client(self.id), EventKind::Stopped { releases });
+        let releases = self.protocol.options().releases_on_cancel;
+        context.emit(Node::Client(self.id), EventKind::ShutDown { releases });
         match self.phase {
             _ if !releases => self.exit(context),
             Phase::Leaking => self.exit(context),
-            Phase::Idle | Phase::StartingOver { .. } => self.on_released(context),
+            Phase::Idle | Phase::AwaitingRetry { .. } => self.on_released(context),
             Phase::Releasing | Phase::Draining | Phase::Done | Phase::Dead => {}
             Phase::Writing => self.phase = Phase::Draining,
             Phase::Waiting
@@ -229,7 +229,7 @@ impl Client {
             | Phase::Suspended { .. }
             | Phase::Hung { .. }
             | Phase::AboutToWrite
-            | Phase::Lingering => self.release(context),
+            | Phase::AwaitingMinHold => self.release(context),
         }
     }
 }

@@ -1,8 +1,8 @@
 //! What a client makes of the news about its lock.
 
-use super::{Client, Hold, Phase};
+use super::{Client, HeldLock, Phase};
 use crate::context::Context;
-use crate::event::{EventKind, GaveUp, Skip};
+use crate::event::{AbortReason, EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::fault::Anchor;
 use crate::node::Node;
@@ -15,86 +15,101 @@ impl Client {
         let me = Node::Client(self.id);
         match lock_event {
             None => {}
-            Some(LockEvent::Acquired { token, value, until }) => {
-                let end = self.clock.lease_end(context.now, until);
-                let (promise_over, look_at, lost) = (false, None, false);
-                self.hold = Some(Hold {
+            Some(LockEvent::Acquired { token, value, until: local_deadline }) => {
+                let clock_deadline = self.clock.lease_deadline(context.now, local_deadline);
+                let (local_lease_expired, clock_check_at, lost) = (false, None, false);
+                self.held_lock = Some(HeldLock {
                     token,
                     value,
-                    until,
-                    promise_over,
-                    end,
-                    look_at,
+                    local_deadline,
+                    local_lease_expired,
+                    clock_deadline,
+                    clock_check_at,
                     lost,
-                    since: context.now,
+                    acquired_at: context.now,
                 });
-                context.emit(me, EventKind::Acquired { token, value, until });
-                context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
+                context.emit(me, EventKind::Acquired { token, value, until: local_deadline });
+                context.set_timer(
+                    self.id,
+                    local_deadline.max(context.now),
+                    Timer::LocalLeaseExpiry,
+                );
                 self.schedule_clock_check(context);
-                context.reach(self.id, Anchor::Acquired);
+                context.reach_anchor(self.id, Anchor::Acquired);
                 self.begin_work(context);
             }
-            Some(LockEvent::Extended { until }) => {
-                if let Some(hold) = &mut self.hold {
-                    hold.until = until;
-                    hold.promise_over = false;
-                    hold.end = self.clock.lease_end(context.now, until);
-                    context.emit(me, EventKind::Extended { until });
-                    context.set_timer(self.id, until.max(context.now), Timer::PromiseOver);
+            Some(LockEvent::Renewed { until }) => {
+                if let Some(hold) = &mut self.held_lock {
+                    hold.local_deadline = until;
+                    hold.local_lease_expired = false;
+                    hold.clock_deadline = self.clock.lease_deadline(context.now, until);
+                    context.emit(me, EventKind::Renewed { until });
+                    context.set_timer(self.id, until.max(context.now), Timer::LocalLeaseExpiry);
                     self.schedule_clock_check(context);
                 }
             }
-            Some(LockEvent::Refused { answered, .. }) if !self.protocol.options().waits => {
-                self.skip(if answered == 0 { Skip::Unanswered } else { Skip::Refused }, context);
+            Some(LockEvent::Denied { replies, .. }) if !self.protocol.options().is_blocking => {
+                self.skip_period(
+                    if replies == 0 {
+                        SkipReason::ServiceUnavailable
+                    } else {
+                        SkipReason::LockDenied
+                    },
+                    context,
+                );
                 self.phase = Phase::Idle;
             }
-            Some(LockEvent::Declined(why)) => {
-                self.skip(why, context);
+            Some(LockEvent::TryLockFailed(why)) => {
+                self.skip_period(why, context);
                 self.release(context);
             }
-            Some(LockEvent::Refused { won, answered, retry_in }) => {
-                context.emit(me, EventKind::Refused { won, answered, retry_in });
-                context.set_timer(self.id, context.now + retry_in, Timer::Ask);
+            Some(LockEvent::Denied { grants, replies, retry_in }) => {
+                context.emit(me, EventKind::AcquireFailed { grants, replies, retry_in });
+                context.set_timer(self.id, context.now + retry_in, Timer::Acquire);
             }
             Some(LockEvent::InDoubt) => {
-                context.emit(me, EventKind::InDoubt);
-                if self.stands_by() {
-                    self.stand_by(context);
-                } else if self.is_working() && self.setup.abort == AbortPolicy::OnLocalExpiry {
-                    self.give_up(GaveUp::InDoubt, context);
+                context.emit(me, EventKind::SessionSuspended);
+                if self.should_suspend_leadership() {
+                    self.become_standby(context);
+                } else if self.can_abort() && self.setup.abort == AbortPolicy::OnLocalExpiry {
+                    self.abort(AbortReason::SessionSuspended, context);
                 }
             }
             Some(LockEvent::Lost { .. }) if self.phase == Phase::Leaking => {
                 self.on_released(context)
             }
-            Some(LockEvent::Lost { assumed: true }) if self.stands_by() => self.stand_by(context),
+            Some(LockEvent::Lost { assumed: true }) if self.should_suspend_leadership() => {
+                self.become_standby(context)
+            }
             Some(LockEvent::Lost { assumed }) => {
-                if let Some(hold) = self.hold.as_mut().filter(|hold| !hold.lost) {
+                if let Some(hold) = self.held_lock.as_mut().filter(|hold| !hold.lost) {
                     hold.lost = true;
                     context.emit(
                         me,
-                        EventKind::LearnedLoss {
-                            heeded: self.setup.abort >= AbortPolicy::OnLockLost
+                        EventKind::LossDetected {
+                            handled: self.setup.abort >= AbortPolicy::OnLockLost
                                 && !matches!(self.phase, Phase::Hung { .. }),
                             assumed,
                         },
                     );
                 }
-                self.stop_if_lease_over(context);
+                self.abort_if_lease_expired(context);
             }
             // It has nothing at the service that it could release.
-            Some(LockEvent::WaitFailed(why @ GaveUp::OutOfTries)) if self.task.queues_again() => {
-                context.emit(me, EventKind::GaveUp { why });
-                self.task.note_failure();
+            Some(LockEvent::WaitFailed(reason @ AbortReason::AttemptsExhausted))
+                if self.task.should_requeue() =>
+            {
+                context.emit(me, EventKind::Aborted { reason });
+                self.task.on_failure();
                 self.on_released(context);
             }
-            Some(LockEvent::WaitFailed(why)) if self.task.queues_again() => {
-                self.give_up(why, context)
+            Some(LockEvent::WaitFailed(why)) if self.task.should_requeue() => {
+                self.abort(why, context)
             }
-            Some(LockEvent::WaitFailed(why)) => {
-                context.emit(me, EventKind::GaveUp { why });
-                if self.protocol.options().library.sessions().requeues_on_expiry {
-                    self.start_over(context)
+            Some(LockEvent::WaitFailed(reason)) => {
+                context.emit(me, EventKind::Aborted { reason });
+                if self.protocol.options().client_rules.sessions().requeues_on_expiry {
+                    self.schedule_retry(context)
                 } else {
                     self.phase = Phase::Done
                 }
@@ -105,33 +120,35 @@ impl Client {
 
     /// Notes that the promise is over, if it is, and was not before. That is a fact about the
     /// client and nothing it does, so it does not matter whether the client is awake.
-    pub(super) fn note_end_of_promise(&mut self, context: &mut Context) -> bool {
+    pub(super) fn record_local_lease_expiry(&mut self, context: &mut Context) -> bool {
         let releasing = matches!(self.phase, Phase::Releasing | Phase::Idle | Phase::Done);
-        let ended =
-            |hold: &&mut Hold| !releasing && !hold.promise_over && hold.until <= context.now;
-        let Some(hold) = self.hold.as_mut().filter(ended) else {
+        let ended = |hold: &&mut HeldLock| {
+            !releasing && !hold.local_lease_expired && hold.local_deadline <= context.now
+        };
+        let Some(hold) = self.held_lock.as_mut().filter(ended) else {
             return false;
         };
-        hold.promise_over = true;
-        context.emit(Node::Client(self.id), EventKind::PromiseOver);
+        hold.local_lease_expired = true;
+        context.emit(Node::Client(self.id), EventKind::LocalLeaseExpired);
         true
     }
 
     /// Whether the client has heard that its lock is lost, or its own clock shows that its lease is
     /// over.
-    pub(super) fn considers_lease_over(&self, now: Time) -> bool {
-        self.hold.is_some_and(|hold| hold.lost || self.clock.has_come(hold.end, now))
+    pub(super) fn considers_lease_expired(&self, now: Time) -> bool {
+        self.held_lock
+            .is_some_and(|hold| hold.lost || self.clock.has_reached(hold.clock_deadline, now))
     }
 
     /// Stops working if the client is to obey and knows that it may not rely on the lock.
-    pub(super) fn stop_if_lease_over(&mut self, context: &mut Context) {
-        if self.setup.abort >= AbortPolicy::OnLockLost && self.is_working() {
+    pub(super) fn abort_if_lease_expired(&mut self, context: &mut Context) {
+        if self.setup.abort >= AbortPolicy::OnLockLost && self.can_abort() {
             let is_over = match self.setup.abort == AbortPolicy::OnLocalExpiry {
-                true => self.considers_lease_over(context.now),
-                false => self.hold.is_some_and(|hold| hold.lost),
+                true => self.considers_lease_expired(context.now),
+                false => self.held_lock.is_some_and(|hold| hold.lost),
             };
             if is_over {
-                self.give_up(GaveUp::Obeyed, context);
+                self.abort(AbortReason::LockLost, context);
             } else {
                 self.schedule_clock_check(context);
             }
@@ -143,24 +160,24 @@ impl Client {
     pub(super) fn schedule_clock_check(&mut self, context: &mut Context) {
         let (clock, now) = (self.clock, context.now);
         if let Some(hold) = self
-            .hold
+            .held_lock
             .as_mut()
-            .filter(|_| self.setup.abort == AbortPolicy::OnLocalExpiry && clock.was_set())
+            .filter(|_| self.setup.abort == AbortPolicy::OnLocalExpiry && clock.was_adjusted())
         {
-            let at = clock.when(hold.end, now);
-            hold.look_at = Some(at);
-            context.set_timer(self.id, at, Timer::LeaseOver);
+            let at = clock.time_of_deadline(hold.clock_deadline, now);
+            hold.clock_check_at = Some(at);
+            context.set_timer(self.id, at, Timer::AdjustedLeaseExpiry);
         }
     }
 
     /// Whether a doubt makes it stop leading, and wait in its place.
-    fn stands_by(&self) -> bool {
-        let LockOptions { library, until_cancelled, .. } = *self.protocol.options();
-        self.is_working() && library.sessions().suspends_leadership && until_cancelled
+    fn should_suspend_leadership(&self) -> bool {
+        let LockOptions { client_rules, holds_until_canceled, .. } = *self.protocol.options();
+        self.can_abort() && client_rules.sessions().suspends_leadership && holds_until_canceled
     }
 
     /// Whether bad news can still stop it. A leader has more to write after a write.
-    fn is_working(&self) -> bool {
+    fn can_abort(&self) -> bool {
         matches!(self.phase, Phase::Reading | Phase::Working { .. })
             || self.workload.kind().is_leader() && self.phase == Phase::Writing
     }

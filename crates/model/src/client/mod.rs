@@ -4,9 +4,9 @@ mod faults;
 mod lease;
 mod work;
 
-use faults::Condition;
+use faults::FaultState;
 
-use super::clock::{ClientClock, LeaseEnd};
+use super::clock::{ClientClock, LeaseDeadline};
 use super::context::Context;
 use super::event::EventKind;
 use super::event_queue::Timer;
@@ -15,15 +15,15 @@ use super::node::{ClientId, LockValue, Node, Period, Token, Version};
 use super::protocol::LockClient;
 use super::setup::{ClientSetup, RenewalPolicy, Setup};
 use super::time::{Duration, Time};
-use super::workload::{Occupation, Task, Workload};
+use super::workload::{ClientStatus, TaskState, Workload};
 
 /// Something that a client has to react to.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Input {
     Message { from: Node, message: Message },
     Timer(Timer),
-    HangOver,
-    Stop,
+    HangEnded,
+    Shutdown,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -34,11 +34,11 @@ enum Phase {
     Waiting,
     Reading,
     Working {
-        ends: Time,
+        ends_at: Time,
     },
     /// Was stopped during its work, of which this much is left.
     Suspended {
-        left: Duration,
+        remaining: Duration,
     },
     /// Has decided to write; a fault may still come between the decision and the write.
     AboutToWrite,
@@ -47,15 +47,15 @@ enum Phase {
     Draining,
     /// Hangs in its work, of which this much is left.
     Hung {
-        left: Duration,
+        remaining: Duration,
     },
     /// Keeps the lock until its minimum hold is over.
-    Lingering,
+    AwaitingMinHold,
     Releasing,
     /// Has failed to release the lock, and its library keeps that alive.
     Leaking,
     /// Begins again when its time has come.
-    StartingOver {
+    AwaitingRetry {
         at: Time,
     },
     Done,
@@ -64,18 +64,18 @@ enum Phase {
 
 /// What a client knows of the lock it got.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Hold {
+struct HeldLock {
     /// When the client heard that it has the lock.
-    since: Time,
+    acquired_at: Time,
     token: Option<Token>,
     value: Option<LockValue>,
     /// Until when the client may rely on the lock: the promise of the service.
-    until: Time,
-    promise_over: bool,
+    local_deadline: Time,
+    local_lease_expired: bool,
     /// The same by the client's own clock.
-    end: LeaseEnd,
+    clock_deadline: LeaseDeadline,
     /// When it looks at its clock next, if that was set.
-    look_at: Option<Time>,
+    clock_check_at: Option<Time>,
     lost: bool,
 }
 
@@ -86,66 +86,66 @@ pub struct Client {
     /// Its own copy, so that a fault can change how it behaves from then on.
     setup: ClientSetup,
     workload: Workload,
-    task: Task,
+    task: TaskState,
     protocol: LockClient,
     phase: Phase,
-    hold: Option<Hold>,
+    held_lock: Option<HeldLock>,
     clock: ClientClock,
     /// The version of the value that it read.
-    base: Version,
-    condition: Condition,
+    read_version: Version,
+    fault_state: FaultState,
 
     /// How often it has decided to write.
-    writes: u32,
+    write_count: u32,
 }
 
 impl Client {
     /// A client that is about to ask for the lock when its time has come.
     pub fn new(id: ClientId, setup: &Setup, protocol: LockClient, context: &mut Context) -> Client {
         let options = *protocol.options();
-        if options.waits {
-            context.set_timer(id, setup.clients[id].start, Timer::Ask);
+        if options.is_blocking {
+            context.set_timer(id, setup.clients[id].start, Timer::Acquire);
         }
         Client {
             id,
             setup: ClientSetup { abort: setup.abort_policy(id), ..setup.clients[id] },
             workload: setup.workload,
-            task: Task::new(setup.workload),
+            task: TaskState::new(setup.workload),
             protocol,
-            phase: if options.waits { Phase::Waiting } else { Phase::Idle },
-            hold: None,
+            phase: if options.is_blocking { Phase::Waiting } else { Phase::Idle },
+            held_lock: None,
             clock: ClientClock::default(),
-            base: Version::default(),
-            condition: Condition::default(),
-            writes: 0,
+            read_version: Version::default(),
+            fault_state: FaultState::default(),
+            write_count: 0,
         }
     }
 
     /// Whether the client is done or dead.
-    pub fn is_over(&self) -> bool {
+    pub fn has_exited(&self) -> bool {
         matches!(self.phase, Phase::Done | Phase::Dead)
     }
 
     /// If the client has decided to write and has not done so: which write that is, from 1.
     pub fn pending_write(&self) -> Option<u32> {
-        (self.phase == Phase::AboutToWrite).then_some(self.writes)
+        (self.phase == Phase::AboutToWrite).then_some(self.write_count)
     }
 
     /// What it is doing, as far as the end of the run depends on it.
-    pub fn occupation(&self) -> Occupation {
+    pub fn status(&self) -> ClientStatus {
         match self.phase {
-            Phase::Idle => Occupation::Idle,
-            Phase::Waiting | Phase::StartingOver { .. } => Occupation::Waiting,
+            Phase::Idle => ClientStatus::Idle,
+            Phase::Waiting | Phase::AwaitingRetry { .. } => ClientStatus::Waiting,
             Phase::Reading
             | Phase::Working { .. }
             | Phase::Suspended { .. }
             | Phase::AboutToWrite
             | Phase::Writing
             | Phase::Draining
-            | Phase::Lingering => Occupation::Working,
-            Phase::Hung { .. } | Phase::Leaking => Occupation::Hung,
-            Phase::Releasing => Occupation::Releasing,
-            Phase::Done | Phase::Dead => Occupation::Over,
+            | Phase::AwaitingMinHold => ClientStatus::Working,
+            Phase::Hung { .. } | Phase::Leaking => ClientStatus::Hung,
+            Phase::Releasing => ClientStatus::Releasing,
+            Phase::Done | Phase::Dead => ClientStatus::Exited,
         }
     }
 
@@ -153,17 +153,19 @@ impl Client {
     pub fn keeps_renewing(&self, now: Time) -> bool {
         self.phase == Phase::Leaking
             || self.setup.renewal != RenewalPolicy::Never
-                && self.hold.is_some_and(|hold| !hold.lost && hold.until > now)
+                && self.held_lock.is_some_and(|hold| !hold.lost && hold.local_deadline > now)
     }
 
     /// Whether it waits for a lock without a queue, and so asks again and again.
-    pub fn polls(&self) -> bool {
-        self.phase == Phase::Waiting && self.condition.pauses == 0 && self.protocol.polls()
+    pub fn is_polling(&self) -> bool {
+        self.phase == Phase::Waiting
+            && self.fault_state.active_pauses == 0
+            && self.protocol.polls_forever()
     }
 
     /// Whether a request for a key is neither answered nor given up, or a connection is still open.
-    pub fn awaits_answer(&self) -> bool {
-        self.protocol.awaits_answer()
+    pub fn awaits_reply(&self) -> bool {
+        self.protocol.awaits_reply()
     }
 
     /// The last period for which it asked for the lock.
@@ -172,38 +174,38 @@ impl Client {
     }
 
     /// A fault has begun or ended, so a leader has to show again that it is at work.
-    pub fn note_fault(&mut self) {
-        self.task.note_fault();
+    pub fn on_fault(&mut self) {
+        self.task.on_fault();
     }
 
     /// Whether the client is awake and works.
-    pub fn is_in_its_work(&self) -> bool {
+    pub fn is_working(&self) -> bool {
         matches!(self.phase, Phase::Working { .. })
     }
 
     /// Whether a pause has stopped the client in its work or has made something wait.
-    pub fn is_held_back(&self) -> bool {
-        matches!(self.phase, Phase::Suspended { .. }) || !self.condition.deferred.is_empty()
+    pub fn is_delayed_by_pause(&self) -> bool {
+        matches!(self.phase, Phase::Suspended { .. }) || !self.fault_state.deferred.is_empty()
     }
 
     /// A message has come in.
     pub fn receive(&mut self, from: Node, message: Message, context: &mut Context) {
-        self.take(Input::Message { from, message }, context);
+        self.dispatch(Input::Message { from, message }, context);
     }
 
     /// A timer has fired.
-    pub fn wake_for(&mut self, timer: Timer, context: &mut Context) {
-        if timer == Timer::PromiseOver && !self.note_end_of_promise(context) {
+    pub fn on_timer(&mut self, timer: Timer, context: &mut Context) {
+        if timer == Timer::LocalLeaseExpiry && !self.record_local_lease_expiry(context) {
             return;
         }
-        self.take(Input::Timer(timer), context);
+        self.dispatch(Input::Timer(timer), context);
     }
 
-    fn take(&mut self, input: Input, context: &mut Context) {
-        if self.is_over() {
-            self.after_exit(input, context);
-        } else if self.condition.pauses > 0 {
-            self.condition.deferred.push(input);
+    fn dispatch(&mut self, input: Input, context: &mut Context) {
+        if self.has_exited() {
+            self.handle_after_exit(input, context);
+        } else if self.fault_state.active_pauses > 0 {
+            self.fault_state.deferred.push(input);
         } else {
             self.handle(input, context);
         }
@@ -211,18 +213,18 @@ impl Client {
 
     fn handle(&mut self, input: Input, context: &mut Context) {
         match input {
-            Input::HangOver => self.recover(context),
-            Input::Stop => self.shut_down(context),
-            Input::Timer(Timer::Due(period)) => self.on_due(period, context),
+            Input::HangEnded => self.recover_from_hang(context),
+            Input::Shutdown => self.shut_down(context),
+            Input::Timer(Timer::JobDue(period)) => self.on_job_due(period, context),
             // Timers and answers of the last period may be left.
             Input::Timer(_) | Input::Message { .. } if self.phase == Phase::Idle => {}
-            Input::Timer(Timer::HoldOver) => {
-                if self.phase == Phase::Lingering {
+            Input::Timer(Timer::MinHoldElapsed) => {
+                if self.phase == Phase::AwaitingMinHold {
                     self.release(context);
                 }
             }
             Input::Timer(Timer::WorkDone) => {
-                if self.phase == (Phase::Working { ends: context.now }) {
+                if self.phase == (Phase::Working { ends_at: context.now }) {
                     self.finish_work(context);
                 }
             }
@@ -231,32 +233,33 @@ impl Client {
                     self.send_write(context);
                 }
             }
-            Input::Timer(Timer::PromiseOver) => self.stop_if_lease_over(context),
-            Input::Timer(Timer::LeaseOver) => {
-                let hold = self.hold.as_mut();
-                let is_due = |hold: &&mut Hold| hold.look_at.is_some_and(|at| at <= context.now);
+            Input::Timer(Timer::LocalLeaseExpiry) => self.abort_if_lease_expired(context),
+            Input::Timer(Timer::AdjustedLeaseExpiry) => {
+                let hold = self.held_lock.as_mut();
+                let is_due =
+                    |hold: &&mut HeldLock| hold.clock_check_at.is_some_and(|at| at <= context.now);
                 if let Some(hold) = hold.filter(is_due) {
-                    hold.look_at = None;
-                    self.stop_if_lease_over(context);
+                    hold.clock_check_at = None;
+                    self.abort_if_lease_expired(context);
                 }
             }
             // A client can read as often as it likes. But a second write might replace what others
             // have written since the first.
-            Input::Timer(Timer::Unanswered) => {
+            Input::Timer(Timer::StorageTimeout) => {
                 if self.phase == Phase::Reading {
                     self.read(context);
                 } else {
-                    self.on_write_answer(None, context);
+                    self.on_write_reply(None, context);
                 }
             }
-            Input::Timer(Timer::Ask) if self.phase == Phase::Waiting => {
-                self.protocol.ask(context);
+            Input::Timer(Timer::Acquire) if self.phase == Phase::Waiting => {
+                self.protocol.acquire(context);
             }
             // Other timers of this kind may be left from before.
-            Input::Timer(Timer::Ask) if matches!(self.phase, Phase::StartingOver { at } if at <= context.now) =>
+            Input::Timer(Timer::Acquire) if matches!(self.phase, Phase::AwaitingRetry { at } if at <= context.now) =>
             {
                 self.phase = Phase::Waiting;
-                self.protocol.ask(context);
+                self.protocol.acquire(context);
             }
             Input::Timer(timer) => {
                 let lock_event = self.protocol.on_timer(timer, context);
@@ -267,15 +270,15 @@ impl Client {
                 self.on_lock_event(lock_event, context);
             }
             // A client that gave up meanwhile has no use for the answer, even in its next attempt.
-            Input::Message { message: Message::Value { attempt, value, version }, .. }
+            Input::Message { message: Message::ReadReply { attempt, value, version }, .. }
                 if self.phase == Phase::Reading && attempt == context.attempts[self.id.index()] =>
             {
-                self.base = version;
+                self.read_version = version;
                 context.emit(Node::Client(self.id), EventKind::Read { value, version });
-                self.work_in_full(context);
+                self.start_full_work(context);
             }
-            Input::Message { message: Message::WriteAnswer { accepted }, .. } => {
-                self.on_write_answer(Some(accepted), context);
+            Input::Message { message: Message::WriteReply { accepted }, .. } => {
+                self.on_write_reply(Some(accepted), context);
             }
             Input::Message { .. } => {}
         }

@@ -2,7 +2,7 @@
 
 use super::{Client, Phase};
 use crate::context::Context;
-use crate::event::{EventKind, GaveUp, Skip, Write};
+use crate::event::{AbortReason, EventKind, SkipReason, Write};
 use crate::event_queue::Timer;
 use crate::fault::Anchor;
 use crate::message::Message;
@@ -10,10 +10,10 @@ use crate::node::{Node, Period};
 use crate::protocol::LockOptions;
 use crate::setup::RenewalPolicy;
 use crate::time::{Duration, Time};
-use crate::workload::{AfterRelease, Task};
+use crate::workload::{PostReleaseAction, TaskState};
 
 /// How long a client waits before it begins again.
-const RESTART_DELAY: Duration = Duration::from_millis(500);
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl Client {
     /// Whether its last write is answered, and the work for the next one has not begun.
@@ -22,172 +22,186 @@ impl Client {
     }
 
     /// Whether it leads, and has written and renewed since the last fault.
-    pub fn is_established(&self, last_fault: Time) -> bool {
-        self.hold.is_some_and(|hold| {
-            if let Some(is_checked) = self.protocol.was_checked_since(last_fault) {
-                return self.task.has_proved_itself(is_checked, false);
+    pub fn is_stable_leader(&self, last_fault: Time) -> bool {
+        self.held_lock.is_some_and(|hold| {
+            if let Some(is_checked) = self.protocol.was_verified_since(last_fault) {
+                return self.task.is_stable_leader(is_checked, false);
             }
-            let LockOptions { lease, interval, .. } = *self.protocol.options();
-            let is_renewed = hold.until >= last_fault.max(hold.since + interval / 2) + lease;
-            self.task
-                .has_proved_itself(is_renewed, hold.since >= last_fault && interval <= lease / 2)
+            let LockOptions { lease, renewal_interval, .. } = *self.protocol.options();
+            let is_renewed = hold.local_deadline
+                >= last_fault.max(hold.acquired_at + renewal_interval / 2) + lease;
+            self.task.is_stable_leader(
+                is_renewed,
+                hold.acquired_at >= last_fault && renewal_interval <= lease / 2,
+            )
         })
     }
 
     /// Its timer for the scheduled job has fired.
-    pub(super) fn on_due(&mut self, period: Period, context: &mut Context) {
+    pub(super) fn on_job_due(&mut self, period: Period, context: &mut Context) {
         if self.phase != Phase::Idle {
-            let why = if self.phase == Phase::Leaking { Skip::Leaked } else { Skip::Busy };
-            return context.emit(Node::Client(self.id), EventKind::Skipped { period, why });
+            let reason = if self.phase == Phase::Leaking {
+                SkipReason::LockLeaked
+            } else {
+                SkipReason::Busy
+            };
+            return context.emit(Node::Client(self.id), EventKind::JobSkipped { period, reason });
         }
-        if std::mem::replace(&mut self.task, Task::Cron(Some(period))).period().is_some() {
+        if std::mem::replace(&mut self.task, TaskState::Cron(Some(period))).period().is_some() {
             self.begin_attempt(context);
         }
-        context.emit(Node::Client(self.id), EventKind::Due { period });
+        context.emit(Node::Client(self.id), EventKind::JobDue { period });
         self.phase = Phase::Waiting;
         self.protocol.begin_period(period);
-        self.protocol.ask(context);
+        self.protocol.acquire(context);
     }
 
-    pub(super) fn skip(&self, why: Skip, context: &mut Context) {
+    pub(super) fn skip_period(&self, reason: SkipReason, context: &mut Context) {
         if let Some(period) = self.task.period() {
-            context.emit(Node::Client(self.id), EventKind::Skipped { period, why });
+            context.emit(Node::Client(self.id), EventKind::JobSkipped { period, reason });
         }
     }
 
     /// An update begins with a read. A scheduled job reads nothing.
     pub(super) fn begin_work(&mut self, context: &mut Context) {
         if self.task.period().is_some() {
-            self.work_in_full(context);
+            self.start_full_work(context);
         } else {
             self.phase = Phase::Reading;
             self.read(context);
         }
     }
 
-    pub(super) fn work_in_full(&mut self, context: &mut Context) {
-        self.work(self.setup.work, context);
-        context.reach(self.id, Anchor::Work);
+    pub(super) fn start_full_work(&mut self, context: &mut Context) {
+        self.work_for(self.setup.work, context);
+        context.reach_anchor(self.id, Anchor::Work);
     }
 
-    pub(super) fn work(&mut self, left: Duration, context: &mut Context) {
-        if self.condition.hangs > 0 {
-            self.phase = Phase::Hung { left };
-            context.faults.note(context.now);
+    pub(super) fn work_for(&mut self, remaining: Duration, context: &mut Context) {
+        if self.fault_state.active_hangs > 0 {
+            self.phase = Phase::Hung { remaining };
+            context.faults.record_activity(context.now);
             context.faults.extend_horizon(context.now);
             return context.emit(Node::Client(self.id), EventKind::Hung);
         }
-        let ends = context.now + left;
+        let ends_at = context.now + remaining;
         // A leader would put the end of the run off for ever.
-        if let Some(release) = self.workload.release() {
-            context.faults.extend_horizon(ends + release.hold);
+        if let Some(release) = self.workload.release_policy() {
+            context.faults.extend_horizon(ends_at + release.min_hold);
         }
-        self.phase = Phase::Working { ends };
-        context.set_timer(self.id, ends, Timer::WorkDone);
+        self.phase = Phase::Working { ends_at };
+        context.set_timer(self.id, ends_at, Timer::WorkDone);
     }
 
     pub(super) fn read(&self, context: &mut Context) {
-        let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
+        let (token, value) = self.held_lock.map_or((None, None), |hold| (hold.token, hold.value));
         let attempt = context.attempts[self.id.index()];
         context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
     }
 
     pub(super) fn finish_work(&mut self, context: &mut Context) {
         if self.setup.checks_lease {
-            let good = self.hold.is_some() && !self.considers_lease_over(context.now);
-            context.emit(Node::Client(self.id), EventKind::Checked { good });
-            if !good {
-                self.give_up(GaveUp::LeaseOver, context);
+            let valid = self.held_lock.is_some() && !self.considers_lease_expired(context.now);
+            context.emit(Node::Client(self.id), EventKind::LeaseChecked { valid });
+            if !valid {
+                self.abort(AbortReason::LeaseCheckFailed, context);
                 return;
             }
-            context.reach(self.id, Anchor::Checked);
+            context.reach_anchor(self.id, Anchor::Checked);
         }
-        context.reach(self.id, Anchor::Write);
+        context.reach_anchor(self.id, Anchor::Write);
         self.phase = Phase::AboutToWrite;
-        self.writes += 1;
+        self.write_count += 1;
         // Faults that begin right now come first, so a pause falls between check and write.
         context.set_timer(self.id, context.now, Timer::SendWrite);
     }
 
     pub(super) fn send_write(&mut self, context: &mut Context) {
-        if self.condition.hangs > 0 {
-            return self.work(Duration::ZERO, context);
+        if self.fault_state.active_hangs > 0 {
+            return self.work_for(Duration::ZERO, context);
         }
         self.phase = Phase::Writing;
         if self.setup.renewal == RenewalPolicy::UntilWrite {
             self.protocol.stop_renewing();
         }
-        let (token, value) = self.hold.map_or((None, None), |hold| (hold.token, hold.value));
+        let (token, value) = self.held_lock.map_or((None, None), |hold| (hold.token, hold.value));
         let write = Write {
             client: self.id,
             token,
             value,
-            base: self.base,
-            sent: context.now,
+            base_version: self.read_version,
+            sent_at: context.now,
             period: self.task.period(),
         };
-        context.emit(Node::Client(self.id), EventKind::WriteSent { token, base: self.base });
+        context.emit(
+            Node::Client(self.id),
+            EventKind::WriteSent { token, base_version: self.read_version },
+        );
         context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
         if self.workload.releases_early() {
-            self.release_after_hold(context);
+            self.release_after_min_hold(context);
         }
     }
 
     pub(super) fn release(&mut self, context: &mut Context) {
-        let has_lock = self.hold.is_some() || self.phase == Phase::Lingering;
+        let has_lock = self.held_lock.is_some() || self.phase == Phase::AwaitingMinHold;
         self.phase = Phase::Releasing;
         context.emit(Node::Client(self.id), EventKind::Releasing);
-        if self.condition.leaks && has_lock {
-            self.leak(context)
+        if self.fault_state.leaks_lock && has_lock {
+            self.leak_lock(context)
         } else {
             self.protocol.release(context)
         }
     }
 
     /// The storage has answered the write. `None`: the connection broke before that.
-    pub(super) fn on_write_answer(&mut self, accepted: Option<bool>, context: &mut Context) {
+    pub(super) fn on_write_reply(&mut self, accepted: Option<bool>, context: &mut Context) {
         if !matches!(self.phase, Phase::Writing | Phase::Draining) {
             return;
         }
         if let Some(accepted) = accepted {
-            context.emit(Node::Client(self.id), EventKind::WriteAnswered { accepted });
+            context.emit(Node::Client(self.id), EventKind::WriteReplyReceived { accepted });
         }
         if self.phase == Phase::Draining {
             return self.release(context);
         }
-        self.task.note_answer(accepted);
-        if self.workload.release().is_none() {
+        self.task.on_write_reply(accepted);
+        if self.workload.release_policy().is_none() {
             self.begin_work(context);
-            self.stop_if_lease_over(context);
+            self.abort_if_lease_expired(context);
         } else if accepted.is_some() {
-            self.release_after_hold(context);
+            self.release_after_min_hold(context);
         } else {
-            self.give_up(GaveUp::Unanswered, context);
+            self.abort(AbortReason::StorageTimeout, context);
         }
     }
 
-    fn release_after_hold(&mut self, context: &mut Context) {
+    fn release_after_min_hold(&mut self, context: &mut Context) {
         // A service that keeps the hold itself never keeps it beyond the lease.
         let LockOptions { lease, renews, .. } = *self.protocol.options();
-        let longest = if self.protocol.keeps_hold() && !renews { lease } else { Duration::FOREVER };
-        let length = self.workload.hold().min(longest);
-        let until = self.hold.map_or(context.now, |hold| hold.since + length);
+        let longest = if self.protocol.server_enforces_min_hold() && !renews {
+            lease
+        } else {
+            Duration::FOREVER
+        };
+        let length = self.workload.min_hold().min(longest);
+        let until = self.held_lock.map_or(context.now, |hold| hold.acquired_at + length);
         if until <= context.now {
             return self.release(context);
         }
-        (self.phase, self.hold) = (Phase::Lingering, None);
-        context.emit(Node::Client(self.id), EventKind::Lingers { until });
-        if self.protocol.keeps_hold() {
+        (self.phase, self.held_lock) = (Phase::AwaitingMinHold, None);
+        context.emit(Node::Client(self.id), EventKind::ReleaseDeferred { until });
+        if self.protocol.server_enforces_min_hold() {
             return self.release(context);
         }
-        context.set_timer(self.id, until, Timer::HoldOver);
+        context.set_timer(self.id, until, Timer::MinHoldElapsed);
     }
 
-    pub(super) fn give_up(&mut self, why: GaveUp, context: &mut Context) {
-        self.task.note_failure();
-        let resigns = self.workload.kind().is_leader() && self.hold.is_some();
-        let why = if resigns { GaveUp::Resigned } else { why };
-        context.emit(Node::Client(self.id), EventKind::GaveUp { why });
+    pub(super) fn abort(&mut self, why: AbortReason, context: &mut Context) {
+        self.task.on_failure();
+        let resigns = self.workload.kind().is_leader() && self.held_lock.is_some();
+        let reason = if resigns { AbortReason::SteppedDown } else { why };
+        context.emit(Node::Client(self.id), EventKind::Aborted { reason });
         if resigns && self.phase == Phase::Writing {
             self.phase = Phase::Draining;
         } else {
@@ -196,22 +210,29 @@ impl Client {
     }
 
     /// A leader stops, and waits to hear whether its place at the head of the queue is still there.
-    pub(super) fn stand_by(&mut self, context: &mut Context) {
-        context.emit(Node::Client(self.id), EventKind::GaveUp { why: GaveUp::Resigned });
-        context.emit(Node::Client(self.id), EventKind::StartedOver);
-        context.emit(Node::Client(self.id), EventKind::Asked);
+    pub(super) fn become_standby(&mut self, context: &mut Context) {
+        context
+            .emit(Node::Client(self.id), EventKind::Aborted { reason: AbortReason::SteppedDown });
+        context.emit(Node::Client(self.id), EventKind::Retrying);
+        context.emit(Node::Client(self.id), EventKind::LockRequested);
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
-        self.task.note_fault();
-        (self.phase, self.hold) = (Phase::Waiting, None);
-        self.protocol.stand_by(context);
+        self.task.on_fault();
+        (self.phase, self.held_lock) = (Phase::Waiting, None);
+        self.protocol.become_standby(context);
     }
 
     /// The client has nothing left at the lock service.
     pub(super) fn on_released(&mut self, context: &mut Context) {
-        match self.task.end_attempt(self.hold.is_some()) {
-            AfterRelease::AwaitPeriod if !self.condition.is_stopping => self.phase = Phase::Idle,
-            AfterRelease::StartOver if !self.condition.is_stopping => self.start_over(context),
-            AfterRelease::AwaitPeriod | AfterRelease::StartOver | AfterRelease::Finish => {
+        match self.task.end_attempt(self.held_lock.is_some()) {
+            PostReleaseAction::AwaitPeriod if !self.fault_state.is_shutting_down => {
+                self.phase = Phase::Idle
+            }
+            PostReleaseAction::Retry if !self.fault_state.is_shutting_down => {
+                self.schedule_retry(context)
+            }
+            PostReleaseAction::AwaitPeriod
+            | PostReleaseAction::Retry
+            | PostReleaseAction::Finish => {
                 context.emit(Node::Client(self.id), EventKind::Finished);
                 self.phase = Phase::Done;
             }
@@ -219,18 +240,18 @@ impl Client {
     }
 
     /// Begins again after a while.
-    pub(super) fn start_over(&mut self, context: &mut Context) {
-        context.emit(Node::Client(self.id), EventKind::StartedOver);
+    pub(super) fn schedule_retry(&mut self, context: &mut Context) {
+        context.emit(Node::Client(self.id), EventKind::Retrying);
         self.begin_attempt(context);
-        let at = context.now + RESTART_DELAY;
-        context.set_timer(self.id, at, Timer::Ask);
-        self.phase = Phase::StartingOver { at };
+        let at = context.now + RETRY_DELAY;
+        context.set_timer(self.id, at, Timer::Acquire);
+        self.phase = Phase::AwaitingRetry { at };
     }
 
     /// Each attempt has a session or a lock value of its own.
     fn begin_attempt(&mut self, context: &mut Context) {
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
         self.protocol.begin_attempt();
-        self.hold = None;
+        self.held_lock = None;
     }
 }

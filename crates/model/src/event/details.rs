@@ -15,9 +15,9 @@ pub struct Write {
     /// The random value under which the client holds the lock.
     pub value: Option<LockValue>,
     /// The version of the value that the client had read.
-    pub base: Version,
+    pub base_version: Version,
     /// When it was sent.
-    pub sent: Time,
+    pub sent_at: Time,
     /// The period, if this is the e-mail of a scheduled job. An e-mail replaces nothing.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub period: Option<Period>,
@@ -26,19 +26,19 @@ pub struct Write {
 /// Why a client does not hold the lock any more.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Ended {
+pub enum LockEndReason {
     /// It gave the lock back.
     Released,
     /// Its lease ran out.
     Expired,
     /// The service has forgotten it.
-    Forgotten,
+    StateLost,
     /// Somebody has killed its session, or forced the unlock.
     Revoked,
     /// Its connection was closed, or has timed out.
     Disconnected,
     /// A pool has lent the connection that has the lock to the next client that asked for it.
-    Shared,
+    ConnectionReused,
     /// Another client has deleted it along with its own.
     Deleted {
         /// The client that deleted it.
@@ -49,25 +49,25 @@ pub enum Ended {
 /// Why the storage does not take a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Refusal {
+pub enum RejectReason {
     /// Its token is lower than the highest that the storage has seen, or there is none.
-    Token {
+    StaleToken {
         /// The highest.
         highest: Token,
     },
     /// Chubby says that its sequencer is not valid any more.
-    Sequencer,
+    InvalidSequencer,
     /// Its sender has lost the lock, so its transaction cannot commit.
-    Transaction,
+    TransactionAborted,
     /// The e-mail of its period has arrived before.
     Duplicate,
     /// It is based on another version than the one that is stored.
-    Version {
+    VersionMismatch {
         /// The stored one.
         stored: Version,
     },
     /// Somebody has left another lock value at the storage.
-    Value {
+    LockValueMismatch {
         /// That value.
         stored: Option<LockValue>,
     },
@@ -76,7 +76,7 @@ pub enum Refusal {
 /// What a message is about. An answer is about the same as the question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Topic {
+pub enum MessageTopic {
     /// A client's request for the lock.
     Request,
     /// The news that it has the lock, or a server's key.
@@ -86,7 +86,7 @@ pub enum Topic {
     /// That it gives the lock back.
     Release,
     /// Something that a lock server says without having been asked, or that a lease is over.
-    News,
+    Notification,
     /// The stored value.
     Read,
     /// The client's write.
@@ -96,40 +96,40 @@ pub enum Topic {
 /// Why a client stops without having written, as far as it knows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum GaveUp {
+pub enum AbortReason {
     /// It looked at its lease before the write and found it over.
-    LeaseOver,
+    LeaseCheckFailed,
     /// It noticed during its work that its lease is over, or was told.
-    Obeyed,
+    LockLost,
     /// It was told that it has lost touch with the service.
-    InDoubt,
+    SessionSuspended,
     /// Its session ended while it waited for the lock.
     SessionEnded,
     /// All its tries to get the lock have failed.
-    OutOfTries,
+    AttemptsExhausted,
     /// It was the leader, and is not sure of its lock any more.
-    Resigned,
+    SteppedDown,
     /// Its write, or the answer to it, is lost: it cannot tell whether its data is saved.
-    Unanswered,
+    StorageTimeout,
 }
 
 /// Why a client leaves out the job of a period.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Skip {
+pub enum SkipReason {
     /// It asked for the lock, and did not get it.
-    Refused,
+    LockDenied,
     /// The lock service did not answer in time, or only with an error.
-    Unanswered,
+    ServiceUnavailable,
     /// It is not done with an earlier period.
     Busy,
     /// Its library still counts the lock of an earlier period as taken.
-    Leaked,
+    LockLeaked,
 }
 
-impl GaveUp {
+impl AbortReason {
     /// Whether the client was still waiting for the lock.
     pub fn was_waiting(self) -> bool {
-        matches!(self, GaveUp::SessionEnded | GaveUp::OutOfTries)
+        matches!(self, AbortReason::SessionEnded | AbortReason::AttemptsExhausted)
     }
 }

@@ -2,33 +2,36 @@
 
 use super::limit::{Limit, NoLimit};
 use super::margin::Margins;
-use super::worst_case::{A, B, MICROSECOND, aligned, first_event, lock_of, slowest};
+use super::worst_case::{
+    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, with_max_latency,
+};
 use crate::event::EventKind;
 use crate::fault::{Fault, FaultKind, Start, Target};
-use crate::outcome::{Ending, Outcome};
+use crate::outcome::{Outcome, RunEndReason};
 use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 
 /// How many seeds are tried where a waiter's slowest polling is not known.
-const SEEDS: u32 = 256;
+const SEED_COUNT: u32 = 256;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
 ///
 /// The holder crashes right after it has requested a full lease, and the next client just misses the
 /// expiry. That client never gives up.
 pub fn failover_time(setup: &Setup) -> Limit {
-    let lock = &lock_of(setup);
+    let lock = &baseline(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
     let waits = lock.workload.period().is_none();
-    let mut lock = slowest(lock).with_first_clients(2);
-    lock.service = lock.service.with_endless_polling(waits);
-    let lock = aligned(lock, (profile.finite_lease() + lock.latency).saturating_sub(MICROSECOND));
+    let mut lock = with_max_latency(lock).with_first_clients(2);
+    lock.service = lock.service.with_unlimited_attempts(waits);
+    let lock =
+        align_to_tick(lock, (profile.finite_lease() + lock.latency).saturating_sub(MICROSECOND));
     let crash = worst_crash_time(&lock);
     let run = with_crash(&lock, crash);
     if profile.is_pooled() {
         // The pool keeps the lock. Only chance lets the next client in.
-        let mut runs = (0..SEEDS).map(|seed| Setup { seed, ..run });
+        let mut runs = (0..SEED_COUNT).map(|seed| Setup { seed, ..run });
         let witness = runs.find(|it| Outcome::of(*it).waits.is_empty()).unwrap_or(run);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }
@@ -37,11 +40,12 @@ pub fn failover_time(setup: &Setup) -> Limit {
         Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
     };
     let mut longest = Limit { duration: Ok(Duration::ZERO), witness: run };
-    for seed in 0..if waits_at_random { SEEDS } else { 1 } {
+    for seed in 0..if waits_at_random { SEED_COUNT } else { 1 } {
         let witness = Setup { seed, ..run };
-        let Some(acquired) = first_event(witness, |it| matches!(it, EventKind::Acquired { .. }))
+        let Some(acquired) =
+            first_event_time(witness, |it| matches!(it, EventKind::Acquired { .. }))
         else {
-            let is_cut_short = Outcome::of(witness).ending == Ending::CutShort;
+            let is_cut_short = Outcome::of(witness).ending == RunEndReason::Truncated;
             let why = if is_cut_short { NoLimit::Unknown } else { NoLimit::Unbounded };
             return Limit { duration: Err(why), witness };
         };
@@ -66,31 +70,32 @@ fn worst_crash_time(lock: &Setup) -> Time {
 
 /// Returns the run in which A crashes at `at`, and B starts at its worst moment.
 fn with_crash(lock: &Setup, at: Time) -> Setup {
-    let crash = Fault::crash(A).starting(Start::At(at));
+    let crash = Fault::crash(A).with_start(Start::At(at));
     let mut run = lock.with_faults([crash]);
     let waits = lock.workload.period().is_none();
     let start = match lock.profile().protocol {
         Protocol::Sessions(rules)
-            if waits && (rules.delay_retry.is_zero() || rules.lock_delay.is_zero()) =>
+            if waits
+                && (rules.lock_delay_retry_interval.is_zero() || rules.lock_delay.is_zero()) =>
         {
             run.clients[B].start
         }
-        Protocol::Sessions(_) | Protocol::Keys(_) => just_too_early(&run, at),
+        Protocol::Sessions(_) | Protocol::Keys(_) => near_miss_start(&run, at),
         // B reads just before A's update arrives, and sees that update only at its next poll.
         Protocol::Record(_) => at - MICROSECOND * 2,
         Protocol::Connection(_) => {
             // The whole host is gone, so nothing closes the connection.
             let target = Target::Connection(A, None);
             run = run.with_faults([crash, Fault { kind: FaultKind::Partition, target, ..crash }]);
-            if waits { run.clients[B].start } else { just_too_early(&run, at) }
+            if waits { run.clients[B].start } else { near_miss_start(&run, at) }
         }
     };
     run.with_start(B, start)
 }
 
 /// Returns the start with which a request of B arrives one microsecond before the lock is free.
-fn just_too_early(run: &Setup, crash: Time) -> Time {
-    let expiry = first_event(*run, |kind| matches!(kind, EventKind::Ended { .. }))
+fn near_miss_start(run: &Setup, crash: Time) -> Time {
+    let expiry = first_event_time(*run, |kind| matches!(kind, EventKind::LockEnded { .. }))
         .unwrap_or(crash + run.profile().finite_lease());
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
     // B's timer fires in the first period, but after A's.

@@ -2,16 +2,17 @@
 
 use super::tolerance::{Disruption, Injection};
 use super::worst_case::{
-    A, B, MICROSECOND, aligned, first_event, has_too_many_renewals, lock_of, with_shared_connection,
+    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, has_too_many_renewals,
+    with_shared_connection,
 };
 use crate::event::EventKind;
 use crate::fault::{Anchor, Extent, Fault, FaultKind, Route, Start, Target};
 use crate::node::ServerId;
-use crate::outcome::{Guarantee, Outcome};
+use crate::outcome::{Outcome, StorageGuarantee};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
-use crate::workload::{Release, Unlock, Workload};
+use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
 
 /// Whether one fault can lose an update, or make a scheduled job run twice.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -30,10 +31,10 @@ impl DataLoss {
     /// Tries the known ways to lose data with the lock in `setup`, whose own faults are ignored. A
     /// [`Search`](crate::search::Search) tries all ways, but takes seconds if the work is long.
     pub fn of(setup: &Setup) -> DataLoss {
-        if setup.guarantee() == Guarantee::Always {
+        if setup.guarantee() == StorageGuarantee::Always {
             return DataLoss::RuledOut;
         }
-        let found = (!has_too_many_renewals(setup)).then(|| find(setup));
+        let found = (!has_too_many_renewals(setup)).then(|| find_witness(setup));
         found.flatten().map_or(DataLoss::NotFound, DataLoss::Found)
     }
 
@@ -46,13 +47,13 @@ impl DataLoss {
     }
 }
 
-fn loses(run: &Setup) -> bool {
+fn loses_data(run: &Setup) -> bool {
     let outcome = Outcome::of(*run);
     outcome.lost_updates + outcome.duplicates > 0
 }
 
-fn find(setup: &Setup) -> Option<Setup> {
-    let (lock, profile) = (lock_of(setup), setup.profile());
+fn find_witness(setup: &Setup) -> Option<Setup> {
+    let (lock, profile) = (baseline(setup), setup.profile());
     // The timers of a scheduled job are a part of its lock.
     let is_scheduled = lock.workload.kind().is_scheduled();
     let without_fault = [
@@ -60,21 +61,21 @@ fn find(setup: &Setup) -> Option<Setup> {
         profile.is_pooled().then(|| with_shared_connection(&lock)),
         Some(lock),
     ];
-    if let Some(run) = without_fault.into_iter().flatten().find(loses) {
+    if let Some(run) = without_fault.into_iter().flatten().find(loses_data) {
         return Some(run);
     }
     if is_scheduled {
         // A timer that fires after the release finds the lock free, however long the lease is.
-        return with_prompt_waiter(lock).filter(loses);
+        return with_prompt_waiter(lock).filter(loses_data);
     }
     // No check by the client itself can stop a write after this point.
     let at_write = Injection {
-        run: aligned(lock, profile.finite_lease() + lock.latency + MICROSECOND),
+        run: align_to_tick(lock, profile.finite_lease() + lock.latency + MICROSECOND),
         disruption: Disruption::Pause,
-        start: Start::on(A, Anchor::Write),
+        start: Start::at_anchor(A, Anchor::Write),
     };
-    let gap = until_next_read(&at_write);
-    let pauses = [gap, gap + Duration::from_secs(1)].map(|pause| at_write.lasting(pause));
+    let gap = pause_until_next_read(&at_write);
+    let pauses = [gap, gap + Duration::from_secs(1)].map(|pause| at_write.to_setup(pause));
     let restart = lock.with_restart_delay(Fault::new(
         FaultKind::Restart,
         Target::Server(ServerId::FIRST),
@@ -84,31 +85,32 @@ fn find(setup: &Setup) -> Option<Setup> {
     // The next client has to send its request while the first one is still working.
     let eager = lock.with_start(B, Time::ZERO + lock.latency * 2);
     let outages = [failover, restart]
-        .map(|fault| fault.starting(Start::on(A, Anchor::Acquired)))
+        .map(|fault| fault.with_start(Start::at_anchor(A, Anchor::Acquired)))
         .into_iter()
-        .filter(|fault| lock.can_have(fault))
+        .filter(|fault| lock.supports_fault(fault))
         .flat_map(|fault| [lock, eager].map(|run| run.with_faults([fault])));
     let delay = Extent::For(lock.clients[B].work + Duration::from_secs(1));
     let delayed_write = Fault::new(FaultKind::Delay, Target::Message(A, Route::ToStorage), delay)
-        .starting(Start::on(A, Anchor::Write));
-    pauses.into_iter().chain(outages).chain([lock.with_faults([delayed_write])]).find(loses)
+        .with_start(Start::at_anchor(A, Anchor::Write));
+    pauses.into_iter().chain(outages).chain([lock.with_faults([delayed_write])]).find(loses_data)
 }
 
 /// Returns the run in which B's request arrives just after the first tenure has ended.
 fn with_prompt_waiter(run: Setup) -> Option<Setup> {
-    let end = first_event(run, |kind| matches!(kind, EventKind::Ended { .. }))?;
+    let end = first_event_time(run, |kind| matches!(kind, EventKind::LockEnded { .. }))?;
     Some(run.with_start(B, end - run.latency + MICROSECOND))
 }
 
 /// Returns the pause after which the write arrives just after the next holder's read. Then a fencing
 /// token on writes alone does not help either.
-fn until_next_read(injection: &Injection) -> Duration {
+fn pause_until_next_read(injection: &Injection) -> Duration {
     let lock = &injection.run;
     let mut run = injection
-        .lasting(lock.profile().finite_lease() + lock.handover() + Duration::from_secs(180));
+        .to_setup(lock.profile().finite_lease() + lock.handover_delay() + Duration::from_secs(180));
     // Only the first read counts, so a leader need not keep writing.
     if let Workload::Leader { retries } = run.workload {
-        let release = Release { unlock: Unlock::Confirmed, hold: Duration::ZERO };
+        let release =
+            ReleasePolicy { timing: ReleaseTiming::AfterWriteConfirmed, min_hold: Duration::ZERO };
         run.workload = Workload::Update { release, retries };
     }
     let trace = Trace::of(run);

@@ -4,7 +4,7 @@
 //! or further random waits, some other timing can be worse. Each protocol has one function here
 //! that bounds by how much. The tests check these bounds against runs with random seeds.
 
-use super::worst_case::{A, slowest};
+use super::worst_case::{A, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
 use crate::setup::{RenewalPolicy, Setup};
 use crate::time::Duration;
@@ -25,10 +25,10 @@ pub(super) struct Margins {
 impl Margins {
     pub fn of(lock: &Setup) -> Margins {
         match lock.profile().protocol {
-            Protocol::Sessions(rules) => sessions(lock, rules),
-            Protocol::Keys(_) => keys(lock),
-            Protocol::Record(_) => record(lock),
-            Protocol::Connection(_) => connection(lock),
+            Protocol::Sessions(rules) => session_margins(lock, rules),
+            Protocol::Keys(_) => key_margins(lock),
+            Protocol::Record(_) => record_margins(lock),
+            Protocol::Connection(_) => connection_margins(lock),
         }
     }
 }
@@ -41,47 +41,51 @@ impl Margins {
 ///   is one more round trip.
 /// - Step-down: a library without a deadline that checks its lease only periodically notices the expiry
 ///   up to one period late, and it counts the lease from a reply that was still in transit.
-fn sessions(lock: &Setup, rules: SessionRules) -> Margins {
-    let (renewal, slowest) = (renewal(lock), slowest(lock));
+fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
+    let (renewal, slowest) = (renewal_margins(lock), with_max_latency(lock));
     let reconnect = match lock.client_rules.sessions().suspends_leadership
         && lock.workload.kind().is_leader()
     {
         true => Duration::ZERO,
         false => {
-            rules.connection.longest_reconnect() + lock.client_rules.sessions().reconnect_delay
+            rules.on_leader_loss.max_reconnect_backoff()
+                + lock.client_rules.sessions().reconnect_delay
         }
     };
     let confirms_session = rules.token_comes_with_grant
         && lock.workload.period().is_none()
-        && slowest.longest_renewal() >= lock.granted_lease();
-    let scan = rules.given_up.scan;
+        && slowest.max_renewal_gap() >= lock.granted_lease();
+    let scan = rules.session_loss_timeout.check_interval;
     let checks_periodically = !scan.is_zero() && lock.deadline.is_none();
     Margins {
         outage: renewal.outage + reconnect,
-        failover: only_if(confirms_session, slowest.latency * 2),
-        step_down: only_if(checks_periodically, scan + lock.longest_trip() * 3),
+        failover: margin_if(confirms_session, slowest.latency * 2),
+        step_down: margin_if(checks_periodically, scan + lock.max_latency() * 3),
         ..renewal
     }
 }
 
 /// The margins of a key with a TTL (Redis, Redlock, ShedLock), which are only those of its renewals.
 /// The failover needs none, because the waiter's slowest polling is run.
-fn keys(lock: &Setup) -> Margins {
-    renewal(lock)
+fn key_margins(lock: &Setup) -> Margins {
+    renewal_margins(lock)
 }
 
 /// The margins of a record that waiters time (Kubernetes), on top of those of its renewals.
 ///
 /// - Failover: with jitter, a waiter's poll can miss the expiry more narrowly than on any steady
 ///   network, which costs up to one round trip.
-fn record(lock: &Setup) -> Margins {
-    Margins { failover: only_if(!lock.jitter.is_zero(), lock.longest_trip() * 2), ..renewal(lock) }
+fn record_margins(lock: &Setup) -> Margins {
+    Margins {
+        failover: margin_if(!lock.jitter.is_zero(), lock.max_latency() * 2),
+        ..renewal_margins(lock)
+    }
 }
 
 /// The margins of a lock that lives as long as its connection (PostgreSQL). It has no lease, but a
 /// leader's periodic check of its connection is timed like a renewal.
-fn connection(lock: &Setup) -> Margins {
-    renewal(lock)
+fn connection_margins(lock: &Setup) -> Margins {
+    renewal_margins(lock)
 }
 
 /// The margins that jitter adds to a renewal, in every protocol. Without jitter they are zero.
@@ -89,15 +93,15 @@ fn connection(lock: &Setup) -> Margins {
 /// - The round trip before the fault may have been the fastest, so the lease began sooner.
 /// - A write that stops the renewals may be sent just before the next one is due.
 /// - In an outage, a lease that began sooner may expire just before the last retry.
-fn renewal(lock: &Setup) -> Margins {
+fn renewal_margins(lock: &Setup) -> Margins {
     if lock.jitter.is_zero() {
         return Margins::default();
     }
     let stops_at_write = lock.clients[A].renewal == RenewalPolicy::UntilWrite;
-    let pause = lock.jitter * 2 + only_if(stops_at_write, lock.longest_trip() * 2);
+    let pause = lock.jitter * 2 + margin_if(stops_at_write, lock.max_latency() * 2);
     Margins { pause, outage: pause + lock.renewal_timeout(), ..Margins::default() }
 }
 
-fn only_if(applies: bool, margin: Duration) -> Duration {
+fn margin_if(applies: bool, margin: Duration) -> Duration {
     if applies { margin } else { Duration::ZERO }
 }

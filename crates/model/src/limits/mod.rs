@@ -29,7 +29,7 @@ pub use timing::{
 pub use tolerance::{Disruption, Injection, ToleranceSearch, outage_tolerance, pause_tolerance};
 pub use worst_case::has_too_many_renewals;
 
-use crate::fault::OutageForm;
+use crate::fault::OutageMode;
 use crate::setup::Setup;
 use crate::time::Duration;
 
@@ -53,7 +53,7 @@ pub struct Limits {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct OutageLimit {
     /// What the outage does to requests and to locks.
-    pub form: OutageForm,
+    pub mode: OutageMode,
     /// The longest such outage during which a holder always keeps the lock.
     pub limit: Limit,
 }
@@ -63,7 +63,7 @@ impl Limits {
     ///
     /// This takes thousands of runs, which is usually a few milliseconds in a release build.
     pub fn of(setup: &Setup) -> Limits {
-        let lock = worst_case::lock_of(setup);
+        let lock = worst_case::baseline(setup);
         let is_known = !has_too_many_renewals(&lock);
         let known = |limit: &dyn Fn() -> Limit| match is_known {
             true => limit(),
@@ -72,8 +72,8 @@ impl Limits {
         Limits {
             lease: lock.granted_lease(),
             pause: known(&|| pause_tolerance(&lock)),
-            outages: OutageForm::possible(&lock.profile())
-                .map(|form| OutageLimit { form, limit: known(&|| outage_tolerance(&lock, form)) })
+            outages: OutageMode::supported_by(&lock.profile())
+                .map(|mode| OutageLimit { mode, limit: known(&|| outage_tolerance(&lock, mode)) })
                 .collect(),
             failover: known(&|| failover_time(&lock)),
             loss: DataLoss::of(setup),
@@ -84,14 +84,14 @@ impl Limits {
     pub fn worst_outage(&self) -> OutageLimit {
         let limit = Limit { duration: Err(NoLimit::Unknown), ..self.pause };
         let worst = self.outages.iter().copied().min_by_key(|it| it.limit.rank());
-        worst.unwrap_or(OutageLimit { form: OutageForm::Hang, limit })
+        worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 
     /// Returns the tolerance for one form of outage. To a service that persists its locks, a restart
     /// is an outage in which requests are refused.
-    pub fn outage(&self, form: OutageForm) -> Limit {
-        let of = |form| self.outages.iter().find(|it| it.form == form).copied();
-        of(form).or(of(OutageForm::Refuse)).unwrap_or_else(|| self.worst_outage()).limit
+    pub fn outage(&self, form: OutageMode) -> Limit {
+        let of = |form| self.outages.iter().find(|it| it.mode == form).copied();
+        of(form).or(of(OutageMode::Refuse)).unwrap_or_else(|| self.worst_outage()).limit
     }
 
     /// Returns whether a holder always keeps the lock during a process pause of this duration.

@@ -3,9 +3,9 @@
 use super::limit::{Limit, NoLimit};
 use super::margin::Margins;
 use super::tolerance::{Disruption, ToleranceSearch};
-use super::worst_case::{A, MICROSECOND, lock_of};
+use super::worst_case::{A, MICROSECOND, baseline};
 use crate::event::{Event, EventKind};
-use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageForm, Start, Target};
+use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageMode, Start, Target};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::world::World;
@@ -16,16 +16,16 @@ const PARTITION: Fault =
 /// Returns the longest time for which a partitioned leader keeps working after its lock is free. It is
 /// zero if the leader always steps down first.
 pub fn leader_overlap(setup: &Setup) -> Limit {
-    let lock = &lock_of(setup);
-    let search = injection_points(lock);
+    let lock = &baseline(setup);
+    let search = partition_search(lock);
     let mut worst = Limit {
         duration: Ok(Duration::ZERO),
-        witness: lock.with_faults([PARTITION.starting(Start::on(A, Anchor::Work))]),
+        witness: lock.with_faults([PARTITION.with_start(Start::at_anchor(A, Anchor::Work))]),
     };
-    search.all_points(|world, at, run| {
-        let duration = overlap(world, at, lock, search.beyond_all_timers());
+    search.visit_points(|world, at, run| {
+        let duration = overlap_after_partition(world, at, lock, search.saturation_duration());
         let limit =
-            Limit { duration, witness: run.with_faults([PARTITION.starting(Start::At(at))]) };
+            Limit { duration, witness: run.with_faults([PARTITION.with_start(Start::At(at))]) };
         worst = std::cmp::max_by_key(limit, worst, Limit::rank);
         true
     });
@@ -34,9 +34,10 @@ pub fn leader_overlap(setup: &Setup) -> Limit {
 
 /// Returns whether the [`leader_overlap`] is at most the [`unavoidable_overlap`].
 pub fn steps_down_in_time(lock: &Setup) -> bool {
-    let (search, allowed) = (injection_points(lock), unavoidable_overlap(lock));
-    search.all_points(|world, at, _| {
-        overlap(world, at, lock, search.beyond_all_timers()).is_ok_and(|it| it <= allowed)
+    let (search, allowed) = (partition_search(lock), unavoidable_overlap(lock));
+    search.visit_points(|world, at, _| {
+        overlap_after_partition(world, at, lock, search.saturation_duration())
+            .is_ok_and(|it| it <= allowed)
     })
 }
 
@@ -48,12 +49,18 @@ pub fn unavoidable_overlap(lock: &Setup) -> Duration {
 
 /// To a leader, a partition is an outage in which requests hang. But here it is worst if the library
 /// just misses the expiry.
-fn injection_points(lock: &Setup) -> ToleranceSearch {
-    ToleranceSearch::new(lock, Disruption::Outage(OutageForm::Hang)).delayed(MICROSECOND * 2)
+fn partition_search(lock: &Setup) -> ToleranceSearch {
+    ToleranceSearch::new(lock, Disruption::Outage(OutageMode::Hang))
+        .with_start_delay(MICROSECOND * 2)
 }
 
 /// Returns the overlap after a partition at `at`. A leader that works for `endless` never steps down.
-fn overlap(world: &World, at: Time, lock: &Setup, endless: Duration) -> Result<Duration, NoLimit> {
+fn overlap_after_partition(
+    world: &World,
+    at: Time,
+    lock: &Setup,
+    endless: Duration,
+) -> Result<Duration, NoLimit> {
     let (mut world, mut events) = (world.clone(), Vec::<Event>::new());
     let profile = lock.profile();
     world.inject(at, PARTITION, &mut events);
@@ -62,12 +69,12 @@ fn overlap(world: &World, at: Time, lock: &Setup, endless: Duration) -> Result<D
         for event in events.drain(..) {
             let is_own = event.client() == Some(A);
             match event.kind {
-                EventKind::Ended { client: A, .. } => freed = freed.or(Some(event.at)),
+                EventKind::LockEnded { client: A, .. } => freed = freed.or(Some(event.at)),
                 // A waiter could poll just then.
-                EventKind::PromiseOver if is_own && profile.is_timed_by_waiters() => {
+                EventKind::LocalLeaseExpired if is_own && profile.is_timed_by_waiters() => {
                     freed = freed.or(Some(event.at))
                 }
-                EventKind::GaveUp { .. } if is_own => {
+                EventKind::Aborted { .. } if is_own => {
                     let since = |freed| event.at.since(freed).saturating_sub(profile.lock_delay());
                     return Ok(freed.map_or(Duration::ZERO, since));
                 }

@@ -2,8 +2,8 @@
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
-use super::worst_case::{A, B, first_event, lock_of, slowest};
-use crate::event::{EventKind, GaveUp};
+use super::worst_case::{A, B, baseline, first_event_time, with_max_latency};
+use crate::event::{AbortReason, EventKind};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
 use crate::setup::{ClientSetup, RenewalPolicy, Setup};
@@ -11,7 +11,7 @@ use crate::time::{Duration, Time};
 use crate::workload::Workload;
 
 /// How many seeds are tried for the random waits of a waiter.
-const SEEDS: u32 = 8;
+const SEED_COUNT: u32 = 8;
 
 /// A year, for a period or a lease that must not end during a run.
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
@@ -19,7 +19,7 @@ const YEAR: Duration = Duration::from_secs(365 * 86_400);
 /// Returns the longest work during which a holder keeps its lock without any fault, in whole
 /// milliseconds.
 pub fn max_work(setup: &Setup) -> Limit {
-    let lock = &lock_of(setup);
+    let lock = &baseline(setup);
     let idle = ToleranceSearch::new(&lock.with_work(Duration::ZERO), Disruption::Pause);
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
@@ -36,7 +36,7 @@ pub fn max_work(setup: &Setup) -> Limit {
     // A holder that gets through three leases gets through any number of them.
     let endless = lock.profile().finite_lease() * 3;
     if lasts(endless) {
-        let witness = lock.with_work(endless.max(lock.longest_work()));
+        let witness = lock.with_work(endless.max(lock.max_work_duration()));
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }
     let work = bisect(endless, lasts);
@@ -46,7 +46,7 @@ pub fn max_work(setup: &Setup) -> Limit {
 /// Returns the run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
 /// time, because a job is only protected by its work while that lasts.
 pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
-    let pair = lock_of(lock).with_first_clients(2).with_work(Duration::ZERO);
+    let pair = baseline(lock).with_first_clients(2).with_work(Duration::ZERO);
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
@@ -64,7 +64,7 @@ fn has_key_per_period(lock: &Setup) -> bool {
 
 /// Returns the largest scheduler skew with which a job still runs only once, in whole milliseconds.
 pub fn skew_tolerance(lock: &Setup) -> Limit {
-    let released = lock.workload.hold() + lock.longest_trip() * 8 + Duration::from_millis(100);
+    let released = lock.workload.min_hold() + lock.max_latency() * 8 + Duration::from_millis(100);
     if has_key_per_period(lock) && runs_once(lock, released) {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
@@ -75,24 +75,26 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
 
 /// Returns whether the minimum hold of a scheduled job has ended when the next job is due.
 pub fn hold_ends_in_period(lock: &Setup) -> bool {
-    lock.workload.hold().is_zero()
-        || Outcome::of(with_skew(&slowest(lock), Duration::ZERO)).missed == 0
+    lock.workload.min_hold().is_zero()
+        || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }
 
 /// Returns how long a waiter with a limited number of attempts tries to acquire the lock, at the least.
 pub fn acquire_timeout(setup: &Setup) -> Limit {
-    let lock = &lock_of(setup);
+    let lock = &baseline(setup);
     let endless = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
     let Protocol::Keys(rules) = lock.profile().protocol else { return endless };
     let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }
         .map_clients(|_, it| ClientSetup { work: YEAR, renewal: RenewalPolicy::Never, ..it });
-    let gives_up = |kind| kind == EventKind::GaveUp { why: GaveUp::OutOfTries };
-    let wait =
-        |seed| Some(first_event(Setup { seed, ..busy }, gives_up)?.since(lock.clients[B].start));
+    let gives_up = |kind| kind == EventKind::Aborted { reason: AbortReason::AttemptsExhausted };
+    let wait = |seed| {
+        Some(first_event_time(Setup { seed, ..busy }, gives_up)?.since(lock.clients[B].start))
+    };
     // Over many attempts, the random waits even out.
-    let seeds = rules.polling.tries.map_or(0, |tries| if tries > 100 { 1 } else { SEEDS });
+    let seeds =
+        rules.polling.max_attempts.map_or(0, |tries| if tries > 100 { 1 } else { SEED_COUNT });
     (0..seeds).filter_map(wait).min().map_or(endless, |timeout| Limit {
         duration: Ok(timeout),
-        witness: lock.with_work(timeout + rules.polling.retry * 4),
+        witness: lock.with_work(timeout + rules.polling.retry_delay * 4),
     })
 }

@@ -10,8 +10,8 @@ use monitor::LeaseMonitor;
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::margin::Margins;
-use super::worst_case::{A, MICROSECOND, lock_of};
-use crate::fault::{Anchor, Fault, OutageForm, Start};
+use super::worst_case::{A, MICROSECOND, baseline};
+use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::setup::Setup;
@@ -35,11 +35,12 @@ pub fn pause_tolerance(lock: &Setup) -> Limit {
 
 /// Returns the longest outage of one form during which a holder always keeps the lock, in whole
 /// milliseconds.
-pub fn outage_tolerance(setup: &Setup, form: OutageForm) -> Limit {
-    let lock = &lock_of(setup);
-    if form == OutageForm::Forget {
+pub fn outage_tolerance(setup: &Setup, form: OutageMode) -> Limit {
+    let lock = &baseline(setup);
+    if form == OutageMode::LoseState {
         // The lock is gone when the servers stop, however soon they are back.
-        let restart = form.lasting(Duration::from_millis(100)).starting(Start::on(A, Anchor::Work));
+        let restart =
+            form.to_fault(Duration::from_millis(100)).with_start(Start::at_anchor(A, Anchor::Work));
         let witness = lock.with_faults([lock.with_restart_delay(restart)]);
         return Limit { duration: Err(NoLimit::Impossible), witness };
     }
@@ -54,7 +55,7 @@ pub fn outage_tolerance(setup: &Setup, form: OutageForm) -> Limit {
 fn waiters_delete_any_key(lock: &Setup) -> bool {
     let profile = lock.profile();
     matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
-        && profile.has_values
+        && profile.has_lock_values
         && !lock.client_rules.keys().skips_cleanup
 }
 
@@ -64,14 +65,14 @@ pub enum Disruption {
     /// The holder's process is paused.
     Pause,
     /// The lock service is unavailable.
-    Outage(OutageForm),
+    Outage(OutageMode),
 }
 
 impl Disruption {
-    fn lasting(self, duration: Duration) -> Fault {
+    fn to_fault(self, duration: Duration) -> Fault {
         match self {
             Disruption::Pause => Fault::pause(A, duration),
-            Disruption::Outage(form) => form.lasting(duration),
+            Disruption::Outage(form) => form.to_fault(duration),
         }
     }
 
@@ -93,8 +94,8 @@ pub struct Injection {
 
 impl Injection {
     /// Returns the run in which the disruption lasts for `duration`. With zero, it has no fault.
-    pub fn lasting(&self, duration: Duration) -> Setup {
-        let fault = self.disruption.lasting(duration).starting(self.start);
+    pub fn to_setup(&self, duration: Duration) -> Setup {
+        let fault = self.disruption.to_fault(duration).with_start(self.start);
         if duration.is_zero() { self.run } else { self.run.with_faults([fault]) }
     }
 }
@@ -120,10 +121,10 @@ pub struct ToleranceSearch {
 impl ToleranceSearch {
     /// Prepares the search.
     pub fn new(setup: &Setup, disruption: Disruption) -> ToleranceSearch {
-        let lock = &lock_of(setup);
+        let lock = &baseline(setup);
         let margins = Margins::of(lock);
         ToleranceSearch {
-            runs: runs::of_holder(lock, disruption.is_outage()),
+            runs: runs::holder_runs(lock, disruption.is_outage()),
             margin: if disruption.is_outage() { margins.outage } else { margins.pause },
             disruption,
             seed: lock.seed,
@@ -131,8 +132,8 @@ impl ToleranceSearch {
     }
 
     /// Returns the search in which all clients start `delay` later against the ticks of the service.
-    pub(super) fn delayed(mut self, delay: Duration) -> ToleranceSearch {
-        self.runs.iter_mut().for_each(|run| *run = run.delayed(delay));
+    pub(super) fn with_start_delay(mut self, delay: Duration) -> ToleranceSearch {
+        self.runs.iter_mut().for_each(|run| *run = run.with_start_delay(delay));
         self
     }
 
@@ -140,7 +141,7 @@ impl ToleranceSearch {
     /// That is much faster than computing the [`limit`](Self::limit).
     pub fn tolerates(&self, duration: Duration) -> bool {
         runs::with_shared_lock(&self.runs[0]).is_none()
-            && self.all_points(|world, at, _| self.keeps_lock(world, at, duration))
+            && self.visit_points(|world, at, _| self.keeps_lock(world, at, duration))
     }
 
     /// Returns the moment at which the disruption is worst.
@@ -152,10 +153,12 @@ impl ToleranceSearch {
     pub fn limit(&self) -> Limit {
         let WorstCase { duration, injection } = self.worst_case();
         let witness = match duration {
-            Ok(duration) => injection.lasting(duration),
+            Ok(duration) => injection.to_setup(duration),
             Err(NoLimit::Impossible | NoLimit::Unknown) => injection.run,
-            Err(NoLimit::Unbounded) => Injection { start: Start::on(A, Anchor::Work), ..injection }
-                .lasting(self.beyond_all_timers()),
+            Err(NoLimit::Unbounded) => {
+                Injection { start: Start::at_anchor(A, Anchor::Work), ..injection }
+                    .to_setup(self.saturation_duration())
+            }
         };
         // The seed of the worst case belongs in a witness only if it changes what happens.
         let own = Setup { seed: self.seed, ..witness };
@@ -170,10 +173,10 @@ impl ToleranceSearch {
         if let Some(run) = runs::with_shared_lock(&self.runs[0]) {
             return impossible(injection(run, Time::ZERO));
         }
-        let mut longest = self.beyond_all_timers();
+        let mut longest = self.saturation_duration();
         let mut worst = injection(self.runs[0], Time::ZERO);
         for run in &self.runs {
-            let is_healthy = self.all_points_of(run, |world, at| {
+            let is_healthy = self.visit_points_of(run, |world, at| {
                 if !self.keeps_lock(world, at, longest) {
                     longest = bisect(longest, |duration| self.keeps_lock(world, at, duration));
                     worst = injection(*run, at);
@@ -184,7 +187,7 @@ impl ToleranceSearch {
                 return impossible(Injection { run: *run, ..worst });
             }
         }
-        let is_bounded = longest < self.beyond_all_timers();
+        let is_bounded = longest < self.saturation_duration();
         WorstCase {
             duration: if is_bounded { Ok(longest) } else { Err(NoLimit::Unbounded) },
             injection: worst,
@@ -193,10 +196,10 @@ impl ToleranceSearch {
 
     /// Returns a duration so long that a holder that tolerates it tolerates any. The last minute covers
     /// the ticks of a service.
-    pub(super) fn beyond_all_timers(&self) -> Duration {
+    pub(super) fn saturation_duration(&self) -> Duration {
         let (run, profile) = (&self.runs[0], self.runs[0].profile());
         let silence = match profile.protocol {
-            Protocol::Sessions(rules) => rules.given_up.more,
+            Protocol::Sessions(rules) => rules.session_loss_timeout.extra,
             Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
         };
         silence
@@ -206,13 +209,13 @@ impl ToleranceSearch {
     }
 
     /// Visits every injection point of every run, until a visit returns false.
-    pub(super) fn all_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
-        self.runs.iter().all(|run| self.all_points_of(run, |world, at| visit(world, at, run)))
+    pub(super) fn visit_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
+        self.runs.iter().all(|run| self.visit_points_of(run, |world, at| visit(world, at, run)))
     }
 
     /// Visits `run` before each of the holder's steps. Returns whether all visits returned true, and
     /// the holder kept the lock without a fault.
-    fn all_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
+    fn visit_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
         // In the middle of long work, each renewal is like the first ones.
         let (holder, lease) = (run.clients[A], run.granted_lease());
         let steady = holder.start + lease * u64::from(run.clients.count())
@@ -224,12 +227,12 @@ impl ToleranceSearch {
         let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
         let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
         let (mut visits, is_pause) = (0, self.disruption == Disruption::Pause);
-        while let Some(at) = world.next_at().filter(|_| monitor.is_kept.is_none()) {
+        while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             let is_point = at > world.now()
                 && !steady.contains(&at)
                 && visits < max_visits
                 && (monitor.has_lock || is_pause)
-                && world.may_concern(|node| node == Node::Client(A));
+                && world.next_events_may_involve(|node| node == Node::Client(A));
             // Also pause 1 µs earlier: a client that is still working may see the lease loss and abort.
             let earlier = world
                 .is_working(A)
@@ -246,7 +249,7 @@ impl ToleranceSearch {
             world.step(&mut monitor);
         }
         // A leader never releases, and very long work may outlast the run.
-        monitor.is_kept.unwrap_or(monitor.has_lock)
+        monitor.kept_lock.unwrap_or(monitor.has_lock)
     }
 
     fn keeps_lock(&self, world: &World, at: Time, duration: Duration) -> bool {
@@ -256,13 +259,13 @@ impl ToleranceSearch {
         }
         let mut world = world.clone();
         let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
-        world.inject(at, self.disruption.lasting(duration), &mut monitor);
+        world.inject(at, self.disruption.to_fault(duration), &mut monitor);
         // The first reply after the fault can be a stale one. With the second, the holder has recovered.
-        while monitor.is_kept.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
+        while monitor.kept_lock.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
             if world.now() < at + duration {
                 monitor.renewals = 0;
             }
         }
-        monitor.is_kept.unwrap_or_else(|| monitor.renewals >= 2 || world.now() >= at + duration)
+        monitor.kept_lock.unwrap_or_else(|| monitor.renewals >= 2 || world.now() >= at + duration)
     }
 }

@@ -13,39 +13,41 @@ pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
 /// Returns whether one lease or one deadline spans so many renewals that runs would hit the step
 /// limit. The limits of such a lock are unknown.
 pub fn has_too_many_renewals(lock: &Setup) -> bool {
-    const MOST: u64 = 50_000;
+    const MAX_RENEWALS: u64 = 50_000;
     let lease = lock.profile().finite_lease();
-    let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MOST);
-    lock.has_renewals() && (lease > lock.nominal_interval(lease) * MOST || is_patient)
+    let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MAX_RENEWALS);
+    lock.has_renewals() && (lease > lock.nominal_interval(lease) * MAX_RENEWALS || is_patient)
 }
 
 /// Returns the lock of `setup` without what happens to it: no faults, at least two clients, and default
 /// starts, so that A acquires the lock first. Every limit is computed from this.
-pub(super) fn lock_of(setup: &Setup) -> Setup {
+pub(super) fn baseline(setup: &Setup) -> Setup {
     let clients = Clients::new(setup.clients.count().max(2), |id| setup.clients[id]);
     Setup { clients, ..*setup }.with_faults([]).with_default_starts()
 }
 
 /// Returns the setup on a network where every message takes as long as it can.
-pub(super) fn slowest(lock: &Setup) -> Setup {
+pub(super) fn with_max_latency(lock: &Setup) -> Setup {
     // Without any latency, steps coincide, and no fault could begin between them.
-    Setup { latency: lock.longest_trip().max(MICROSECOND), jitter: Duration::ZERO, ..*lock }
+    Setup { latency: lock.max_latency().max(MICROSECOND), jitter: Duration::ZERO, ..*lock }
 }
 
 /// Delays all clients so that what happened after `elapsed` coincides with a tick of the service. A
 /// lease that expires just before a tick is the shortest, and one just after it the longest.
-pub(super) fn aligned(run: Setup, elapsed: Duration) -> Setup {
-    run.delayed(elapsed.round_up(run.profile().cycle).saturating_sub(elapsed))
+pub(super) fn align_to_tick(run: Setup, elapsed: Duration) -> Setup {
+    run.with_start_delay(elapsed.round_up(run.profile().scan_period).saturating_sub(elapsed))
 }
 
 /// Returns the run in which a pool gives B the connection that has just acquired the lock for A. The
 /// first draw of seed 0 does that.
 pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
-    Setup { seed: 0, ..slowest(lock) }.with_default_starts().with_start(B, Time::ZERO + MICROSECOND)
+    Setup { seed: 0, ..with_max_latency(lock) }
+        .with_default_starts()
+        .with_start(B, Time::ZERO + MICROSECOND)
 }
 
 /// Returns the time of the first event that `matches`.
-pub(super) fn first_event(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
+pub(super) fn first_event_time(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
     let (mut world, mut events) = (World::new(run), Vec::new());
     while world.step(&mut events) {
         if events.drain(..).any(|event| matches(event.kind)) {

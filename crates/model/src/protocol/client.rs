@@ -53,26 +53,26 @@ impl LockClient {
                 *lock = KeyLock::new(lock.id, lock.rules, lock.servers, lock.options)
             }
             // A client that tries only once has to remember what it has seen at its last try.
-            LockClient::Record(lock) if !lock.options.waits => {}
+            LockClient::Record(lock) if !lock.options.is_blocking => {}
             LockClient::Record(lock) => *lock = RecordLock::new(lock.id, lock.rules, lock.options),
             LockClient::Connection(lock) => *lock = ConnectionLock::new(lock.id, lock.options),
         }
     }
 
     /// Whether a waiter asks for ever for a key that is taken.
-    pub fn polls(&self) -> bool {
-        matches!(self, LockClient::Keys(lock) if lock.rules.polling.tries.is_none())
+    pub fn polls_forever(&self) -> bool {
+        matches!(self, LockClient::Keys(lock) if lock.rules.polling.max_attempts.is_none())
     }
 
     /// Whether the server keeps the minimum hold, so that the client can release at once.
-    pub fn keeps_hold(&self) -> bool {
-        matches!(self, LockClient::Keys(lock) if lock.rules.keeps_hold)
+    pub fn server_enforces_min_hold(&self) -> bool {
+        matches!(self, LockClient::Keys(lock) if lock.rules.enforces_min_hold)
     }
 
     /// Whether a request for a key is neither answered nor given up, or a connection is still open.
-    pub fn awaits_answer(&self) -> bool {
+    pub fn awaits_reply(&self) -> bool {
         match self {
-            LockClient::Keys(lock) => lock.awaits_answer(),
+            LockClient::Keys(lock) => lock.awaits_reply(),
             LockClient::Connection(lock) => lock.is_open(),
             LockClient::Sessions(_) | LockClient::Record(_) => false,
         }
@@ -80,21 +80,21 @@ impl LockClient {
 
     /// Whether a check that began after `at` has found the lock in place. `None` if the lock has a
     /// lease, whose end tells that.
-    pub fn was_checked_since(&self, at: Time) -> Option<bool> {
+    pub fn was_verified_since(&self, at: Time) -> Option<bool> {
         if let LockClient::Connection(lock) = self {
-            Some(lock.was_checked_since(at))
+            Some(lock.was_verified_since(at))
         } else {
             None
         }
     }
 
     /// Whether the kernel ends the lock with the process, and goes on with that by itself.
-    pub fn ends_with_process(&self) -> bool {
+    pub fn is_released_on_exit(&self) -> bool {
         matches!(self, LockClient::Connection(_))
     }
 
     /// The process has ended.
-    pub fn exit(&mut self, context: &mut Context) {
+    pub fn on_process_exit(&mut self, context: &mut Context) {
         if let LockClient::Connection(lock) = self {
             lock.close(context);
         }
@@ -108,19 +108,19 @@ impl LockClient {
     }
 
     /// Asks for the lock, or whether the client's turn has come.
-    pub fn ask(&mut self, context: &mut Context) {
+    pub fn acquire(&mut self, context: &mut Context) {
         match self {
-            LockClient::Sessions(lock) => lock.ask(context),
-            LockClient::Keys(lock) => lock.ask(context),
-            LockClient::Record(lock) => lock.ask(context),
-            LockClient::Connection(lock) => lock.ask(context),
+            LockClient::Sessions(lock) => lock.acquire(context),
+            LockClient::Keys(lock) => lock.acquire(context),
+            LockClient::Record(lock) => lock.acquire(context),
+            LockClient::Connection(lock) => lock.acquire(context),
         }
     }
 
     /// A holder becomes a waiter again, and keeps its session.
-    pub fn stand_by(&mut self, context: &mut Context) {
+    pub fn become_standby(&mut self, context: &mut Context) {
         if let LockClient::Sessions(lock) = self {
-            lock.stand_by(context);
+            lock.become_standby(context);
         }
     }
 
@@ -135,12 +135,12 @@ impl LockClient {
     }
 
     /// Whether the library keeps its lock alive for as long as nobody releases it.
-    pub fn keeps_lock(&self) -> bool {
+    pub fn keeps_lock_alive(&self) -> bool {
         match self {
-            LockClient::Sessions(lock) => lock.keeps_lock(),
-            LockClient::Keys(lock) => lock.keeps_lock(),
-            LockClient::Record(lock) => lock.keeps_lock(),
-            LockClient::Connection(lock) => lock.keeps_lock(),
+            LockClient::Sessions(lock) => lock.keeps_lock_alive(),
+            LockClient::Keys(lock) => lock.keeps_lock_alive(),
+            LockClient::Record(lock) => lock.keeps_lock_alive(),
+            LockClient::Connection(lock) => lock.keeps_lock_alive(),
         }
     }
 
@@ -148,7 +148,7 @@ impl LockClient {
     /// then. A lease has its renewals for that.
     pub fn abandon(&mut self, context: &mut Context) {
         if let LockClient::Connection(lock) = self {
-            lock.keep_checking(context);
+            lock.start_periodic_checks(context);
         }
     }
 

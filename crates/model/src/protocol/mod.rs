@@ -12,9 +12,9 @@ mod sessions;
 
 pub use client::LockClient;
 pub use client_rules::{ClientRules, KeyClientRules, RenewalRetry, SessionClientRules};
-pub use options::{LockEvent, LockOptions, answer_timeout};
+pub use options::{LockEvent, LockOptions, reply_timeout};
 pub use rules::{
-    Connection, ConnectionRules, Deadline, KeyRules, Polling, Protocol, RecordRules, ReleaseMode,
-    RenewMode, SessionRules, Since,
+    ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,
+    RenewMode, SessionRules, SilenceTimeout, TimeoutOrigin,
 };
 pub use server::LockService;

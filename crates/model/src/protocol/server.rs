@@ -1,15 +1,15 @@
 //! The servers of a lock service, whichever protocol they speak.
 
-use super::connection::server::Connections;
-use super::keys::server::Keys;
+use super::connection::server::ConnectionService;
+use super::keys::server::KeyService;
 use super::options::LockOptions;
-use super::record::server::Record;
+use super::record::server::RecordService;
 use super::rules::Protocol;
-use super::sessions::server::Sessions;
+use super::sessions::server::SessionService;
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
-use crate::event::{Ended, Write};
-use crate::fault::OutageForm;
+use crate::event::{LockEndReason, Write};
+use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, Node, ServerId};
 use crate::time::{Duration, Time};
@@ -18,13 +18,13 @@ use crate::time::{Duration, Time};
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LockService {
     /// A queue of sessions.
-    Sessions(Sessions),
+    Sessions(SessionService),
     /// Servers that hold a key each.
-    Keys(Keys),
+    Keys(KeyService),
     /// A record without timers.
-    Record(Record),
+    Record(RecordService),
     /// A lock that belongs to a connection.
-    Connections(Connections),
+    Connections(ConnectionService),
 }
 
 impl LockService {
@@ -37,13 +37,15 @@ impl LockService {
         hold: Duration,
     ) -> LockService {
         match protocol {
-            Protocol::Sessions(rules) => LockService::Sessions(Sessions::new(rules, options.lease)),
-            Protocol::Keys(rules) => {
-                LockService::Keys(Keys::new(rules, servers, clients, options.lease, hold))
+            Protocol::Sessions(rules) => {
+                LockService::Sessions(SessionService::new(rules, options.lease))
             }
-            Protocol::Record(rules) => LockService::Record(Record::new(rules)),
+            Protocol::Keys(rules) => {
+                LockService::Keys(KeyService::new(rules, servers, clients, options.lease, hold))
+            }
+            Protocol::Record(rules) => LockService::Record(RecordService::new(rules)),
             Protocol::Connection(rules) => {
-                LockService::Connections(Connections::new(rules, options.waits))
+                LockService::Connections(ConnectionService::new(rules, options.is_blocking))
             }
         }
     }
@@ -54,7 +56,7 @@ impl LockService {
     }
 
     /// Handles what a client asks of one of the servers.
-    pub fn request(
+    pub fn handle_request(
         &mut self,
         server: ServerId,
         client: ClientId,
@@ -63,25 +65,29 @@ impl LockService {
         context: &mut Context,
     ) {
         match self {
-            LockService::Sessions(sessions) => sessions.request(client, request, asked, context),
-            LockService::Keys(keys) => keys.request(server, client, request, asked, context),
-            LockService::Record(record) => record.request(client, request, asked, context),
-            LockService::Connections(server) => server.request(client, request, asked, context),
+            LockService::Sessions(sessions) => {
+                sessions.handle_request(client, request, asked, context)
+            }
+            LockService::Keys(keys) => keys.handle_request(server, client, request, asked, context),
+            LockService::Record(record) => record.handle_request(client, request, asked, context),
+            LockService::Connections(server) => {
+                server.handle_request(client, request, asked, context)
+            }
         }
     }
 
     /// Ends a client's lease or key if it is over by the server's clock.
-    pub fn check_lease(&mut self, server: ServerId, client: ClientId, context: &mut Context) {
+    pub fn check_expiry(&mut self, server: ServerId, client: ClientId, context: &mut Context) {
         match self {
-            LockService::Sessions(sessions) => sessions.check(client, context),
-            LockService::Keys(keys) => keys.check(server, context),
+            LockService::Sessions(sessions) => sessions.check_expiry(client, context),
+            LockService::Keys(keys) => keys.check_expiry(server, context),
             LockService::Record(_) => {}
-            LockService::Connections(server) => server.check(client, context),
+            LockService::Connections(server) => server.check_keepalive(client, context),
         }
     }
 
     /// Sets a server's clock forward. A monotonic clock notices only if that is done by slewing.
-    pub fn set_clock(
+    pub fn advance_clock(
         &mut self,
         server: ServerId,
         by: Duration,
@@ -89,8 +95,8 @@ impl LockService {
         context: &mut Context,
     ) {
         match self {
-            LockService::Sessions(sessions) => sessions.set_clock(by, slew, context),
-            LockService::Keys(keys) => keys.set_clock(server, by, slew, context),
+            LockService::Sessions(sessions) => sessions.advance_clock(by, slew, context),
+            LockService::Keys(keys) => keys.advance_clock(server, by, slew, context),
             LockService::Record(_) | LockService::Connections(_) => {}
         }
     }
@@ -113,7 +119,7 @@ impl LockService {
 
     /// A replica takes over, and the old primary lives on for one client. False where there is no
     /// primary: a leader can do nothing without the others.
-    pub fn split(
+    pub fn begin_split_brain(
         &mut self,
         client: ClientId,
         length: Option<Duration>,
@@ -122,22 +128,22 @@ impl LockService {
         match self {
             LockService::Sessions(_) | LockService::Record(_) => false,
             LockService::Connections(server) => {
-                server.split(client, length, context);
+                server.begin_split_brain(client, length, context);
                 true
             }
             LockService::Keys(keys) => {
-                keys.split(client, length, context);
+                keys.begin_split_brain(client, length, context);
                 true
             }
         }
     }
 
     /// Whether an old primary lives on.
-    pub fn is_split(&self) -> bool {
+    pub fn has_split_brain(&self) -> bool {
         match self {
             LockService::Sessions(_) | LockService::Record(_) => false,
-            LockService::Keys(keys) => keys.is_split(),
-            LockService::Connections(server) => server.is_split(),
+            LockService::Keys(keys) => keys.has_split_brain(),
+            LockService::Connections(server) => server.has_split_brain(),
         }
     }
 
@@ -152,7 +158,7 @@ impl LockService {
 
     /// Another leader takes the place of the one that was lost. A replica of Redis has done so
     /// at once.
-    pub fn recover(&mut self, context: &mut Context) {
+    pub fn complete_failover(&mut self, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.elect_leader(context),
             LockService::Record(record) => record.elect_leader(context),
@@ -161,30 +167,37 @@ impl LockService {
     }
 
     /// A server dies, and with it all that it knows. A service with a quorum does not notice.
-    pub fn stop(&mut self, server: ServerId, down: Option<Duration>, context: &mut Context) {
+    pub fn crash_server(
+        &mut self,
+        server: ServerId,
+        down: Option<Duration>,
+        context: &mut Context,
+    ) {
         match self {
             LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
-            LockService::Keys(keys) => keys.stop(server, down, context),
+            LockService::Keys(keys) => keys.crash_server(server, down, context),
         }
     }
 
     /// A server that died takes part again.
-    pub fn restart(&mut self, server: ServerId, context: &mut Context) {
+    pub fn restart_server(&mut self, server: ServerId, context: &mut Context) {
         match self {
             LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
-            LockService::Keys(keys) => keys.restart(server, context),
+            LockService::Keys(keys) => keys.restart_server(server, context),
         }
     }
 
     /// An outage begins. Keys expire by the wall clock all the same.
-    pub fn begin_outage(&mut self, form: OutageForm, context: &mut Context) {
+    pub fn begin_outage(&mut self, form: OutageMode, context: &mut Context) {
         match (self, form) {
-            (LockService::Sessions(sessions), _) => sessions.go_down(form, context),
-            (LockService::Keys(keys), OutageForm::Forget) => keys.forget(context),
-            (LockService::Connections(server), OutageForm::Forget) => server.forget(context),
+            (LockService::Sessions(sessions), _) => sessions.begin_outage(form, context),
+            (LockService::Keys(keys), OutageMode::LoseState) => keys.lose_all_data(context),
+            (LockService::Connections(server), OutageMode::LoseState) => {
+                server.drop_all_sessions(context)
+            }
             (
                 LockService::Keys(_) | LockService::Connections(_),
-                OutageForm::Hang | OutageForm::Refuse,
+                OutageMode::Hang | OutageMode::Refuse,
             )
             | (LockService::Record(_), _) => {}
         }
@@ -193,30 +206,34 @@ impl LockService {
     /// The last outage ends.
     pub fn end_outage(&mut self, context: &mut Context) {
         match self {
-            LockService::Sessions(sessions) => sessions.come_back(context),
+            LockService::Sessions(sessions) => sessions.end_outage(context),
             LockService::Keys(_) | LockService::Record(_) | LockService::Connections(_) => {}
         }
     }
 
     /// A request arrives during an outage.
-    pub fn turn_away(
+    pub fn handle_request_during_outage(
         &self,
-        form: OutageForm,
+        form: OutageMode,
         server: ServerId,
         client: ClientId,
-        asked: Time,
+        request_sent_at: Time,
         context: &mut Context,
     ) {
         let reply = match (form, self) {
-            (OutageForm::Refuse | OutageForm::Forget, _) => Reply::Unavailable,
-            (OutageForm::Hang, LockService::Record(_)) => Reply::Stalled,
+            (OutageMode::Refuse | OutageMode::LoseState, _) => Reply::Unavailable,
+            (OutageMode::Hang, LockService::Record(_)) => Reply::Stalled,
             // These clients ask again after a fixed time, whether their request has arrived or not.
             (
-                OutageForm::Hang,
+                OutageMode::Hang,
                 LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),
             ) => return,
         };
-        context.send(Node::Server(server), Node::Client(client), Message::Reply { reply, asked });
+        context.send(
+            Node::Server(server),
+            Node::Client(client),
+            Message::Reply { reply, request_sent_at },
+        );
     }
 
     /// Takes the lock, or the place in the queue, away from a client.
@@ -225,14 +242,16 @@ impl LockService {
             LockService::Sessions(sessions) => sessions.revoke(client, context),
             LockService::Keys(keys) => keys.revoke(client, context),
             LockService::Record(record) => record.revoke(client, context),
-            LockService::Connections(server) => server.terminate(client, Ended::Revoked, context),
+            LockService::Connections(server) => {
+                server.terminate(client, LockEndReason::Revoked, context)
+            }
         }
     }
 
     /// Who holds the lock.
     pub fn holder(&self) -> Option<ClientId> {
         match self {
-            LockService::Sessions(sessions) => sessions.holding_client(),
+            LockService::Sessions(sessions) => sessions.holder_id(),
             LockService::Keys(keys) => keys.holder(),
             LockService::Record(record) => record.holder(),
             LockService::Connections(server) => server.holder(),
@@ -259,10 +278,10 @@ impl LockService {
 
     /// Whether the service says that the sender of a write still has the lock that it had then, or
     /// `None` if nobody answers.
-    pub fn vouches_for(&self, write: &Write) -> Option<bool> {
+    pub fn validate_write(&self, write: &Write) -> Option<bool> {
         match self {
-            LockService::Sessions(sessions) => sessions.vouches_for(write.client, write.token),
-            LockService::Keys(keys) => Some(keys.stores(write.value)),
+            LockService::Sessions(sessions) => sessions.validate_token(write.client, write.token),
+            LockService::Keys(keys) => Some(keys.all_servers_store(write.value)),
             LockService::Record(_) => Some(false),
             LockService::Connections(server) => Some(server.can_commit(write)),
         }
@@ -281,14 +300,18 @@ impl LockService {
     }
 
     /// A client's link was cut or healed.
-    pub fn watch_link(&mut self, client: ClientId, context: &mut Context) {
+    pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
         if let LockService::Connections(server) = self {
-            server.watch_link(client, context);
+            server.on_connectivity_change(client, context);
         }
     }
 
     /// When the connection of a holder that is cut off times out.
-    pub fn timeout(&self) -> Option<Time> {
-        if let LockService::Connections(server) = self { server.timeout() } else { None }
+    pub fn holder_keepalive_deadline(&self) -> Option<Time> {
+        if let LockService::Connections(server) = self {
+            server.holder_keepalive_deadline()
+        } else {
+            None
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! What a search looks for, and which faults it may add.
 
 use crate::fault::FaultKind;
-use crate::fault::table::Frequency;
+use crate::fault::table::SearchTier;
 use crate::property::Property;
 use crate::setup::Setup;
 
@@ -26,14 +26,13 @@ impl FaultKinds {
 
     /// Returns the kinds that a search for `property` tries by default.
     pub fn default_for(property: Property) -> FaultKinds {
-        let rarest =
-            if property.is_liveness() { Frequency::AgainstProgress } else { Frequency::Common };
-        FaultKinds::matching(|kind| kind.rules().frequency <= rarest)
+        let rarest = if property.is_liveness() { SearchTier::Liveness } else { SearchTier::Common };
+        FaultKinds::matching(|kind| kind.rules().search_tier <= rarest)
     }
 
     /// Returns the kinds that can happen in `setup` and can affect its outcome.
-    pub fn possible(setup: &Setup) -> FaultKinds {
-        FaultKinds::matching(|kind| !setup.tried_targets(kind).is_empty())
+    pub fn applicable_to(setup: &Setup) -> FaultKinds {
+        FaultKinds::matching(|kind| !setup.search_targets(kind).is_empty())
     }
 
     fn matching(matches: impl Fn(FaultKind) -> bool) -> FaultKinds {
@@ -94,7 +93,7 @@ impl Bounds {
 
     /// Returns the bounds for another property. If the kinds are the default ones, they follow it.
     #[must_use]
-    pub fn looking_for(self, property: Property) -> Bounds {
+    pub fn with_property(self, property: Property) -> Bounds {
         let is_default = self.kinds == FaultKinds::default_for(self.property);
         let kinds = if is_default { FaultKinds::default_for(property) } else { self.kinds };
         Bounds { property, kinds, ..self }

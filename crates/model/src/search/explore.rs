@@ -2,43 +2,43 @@
 
 use super::bounds::Bounds;
 use super::branch::Branch;
-use super::injected::Size;
+use super::injected::ScheduleSize;
 use super::result::{SearchProgress, SearchResult};
 use super::space::SearchSpace;
 use crate::fault::{Fault, FaultList};
-use crate::monitor::Status;
+use crate::monitor::MonitorStatus;
 use crate::outcome::Outcome;
 use crate::setup::Setup;
 use crate::time::Time;
-use crate::world::{InjectionPoint, Onset};
+use crate::world::{InjectionEffect, InjectionPoint};
 
 /// A run from which others branch off.
 #[derive(Debug)]
 struct StackFrame {
     /// The run as it stands at a place, or, if there is none, between two of them.
     branch: Branch,
-    here: Option<InjectionPoint>,
+    point: Option<InjectionPoint>,
     /// Which of the ways to go on from here comes next: first the faults that can begin, then those
     /// that can end, and the last is to go on without.
     cursor: usize,
     /// How many places it has passed.
-    passed: u64,
+    points_passed: u64,
     /// For each fault that can begin, at how many of the last places it would have had the same
     /// effect as at the next one.
-    waiting: Vec<u64>,
+    deferred: Vec<u64>,
 }
 
 impl StackFrame {
     /// Another run that goes on from the same place. It needs `waiting` only if it has fewer than
     /// `most` faults.
     fn fork(&self, most: usize) -> StackFrame {
-        let can_begin = self.branch.begun() < most;
+        let can_begin = self.branch.fault_count() < most;
         StackFrame {
             branch: self.branch.clone(),
-            here: self.here,
+            point: self.point,
             cursor: self.cursor,
-            passed: 0,
-            waiting: if can_begin { self.waiting.clone() } else { Vec::new() },
+            points_passed: 0,
+            deferred: if can_begin { self.deferred.clone() } else { Vec::new() },
         }
     }
 }
@@ -57,44 +57,44 @@ pub struct Search {
     /// From the run without faults to the one that is being tried.
     stack: Vec<StackFrame>,
     /// How many places the run without faults has.
-    places: u64,
+    point_count: u64,
     runs: u64,
     states: u64,
     /// How many runs were copied.
     copies: u64,
-    best: Option<(Size, Setup)>,
-    is_over: bool,
+    best: Option<(ScheduleSize, Setup)>,
+    is_finished: bool,
     /// How many steps it may take.
     budget: u64,
     /// Whether a schedule was left undecided.
-    has_gaps: bool,
+    has_undecided: bool,
 }
 
 impl Search {
     /// How many states a search visits at the most, unless it gets another budget.
-    pub const BUDGET: u64 = 100_000_000;
+    pub const DEFAULT_BUDGET: u64 = 100_000_000;
 
     /// Prepares a search that adds faults within `bounds` to those of `setup`.
     pub fn new(setup: Setup, bounds: Bounds) -> Search {
-        Search::within(SearchSpace::new(setup, bounds))
+        Search::from_space(SearchSpace::new(setup, bounds))
     }
 
     /// Prepares a search of `space`.
-    pub fn within(space: SearchSpace) -> Search {
+    pub fn from_space(space: SearchSpace) -> Search {
         let mut search = Search {
             space,
             bounds: space.bounds(),
             candidates: space.faults(),
             level: 0,
             stack: Vec::new(),
-            places: 0,
+            point_count: 0,
             runs: 0,
             states: 0,
             copies: 0,
             best: None,
-            is_over: false,
-            budget: Search::BUDGET,
-            has_gaps: false,
+            is_finished: false,
+            budget: Search::DEFAULT_BUDGET,
+            has_undecided: false,
         };
         search.start();
         search
@@ -116,13 +116,13 @@ impl Search {
     /// there is more to try.
     pub fn advance(&mut self, steps: u64) -> bool {
         let until = self.states + self.copies + steps;
-        while !self.is_over && self.states + self.copies < until {
-            self.turn();
+        while !self.is_finished && self.states + self.copies < until {
+            self.explore_next();
             if self.states >= self.budget {
-                (self.is_over, self.has_gaps) = (true, true);
+                (self.is_finished, self.has_undecided) = (true, true);
             }
         }
-        !self.is_over
+        !self.is_finished
     }
 
     /// Runs the search to its end.
@@ -136,13 +136,13 @@ impl Search {
         let part = match self.stack.first() {
             Some(trunk) if self.level > 0 => {
                 let ways = (self.candidates.len() + 1) as f64;
-                let passed = trunk.passed as f64 + (trunk.cursor as f64 / ways).min(1.0);
-                (passed / self.places.max(1) as f64).min(1.0)
+                let passed = trunk.points_passed as f64 + (trunk.cursor as f64 / ways).min(1.0);
+                (passed / self.point_count.max(1) as f64).min(1.0)
             }
             _ => 0.0,
         };
-        let part = if self.is_over { 1.0 } else { part };
-        SearchProgress { faults: self.level as u8, part, runs: self.runs }
+        let fraction = if self.is_finished { 1.0 } else { part };
+        SearchProgress { faults: self.level as u8, fraction, runs: self.runs }
     }
 
     /// Returns the result so far.
@@ -153,65 +153,65 @@ impl Search {
             states: self.states,
             counterexample,
             requested_faults: self.space.requested_faults(),
-            is_complete: self.is_over && !self.has_gaps,
+            is_complete: self.is_finished && !self.has_undecided,
         }
     }
 
     fn start(&mut self) {
         let branch = Branch::new(&self.space, self.bounds().property);
-        let here = Some(branch.first_place());
-        let waiting = vec![0; self.candidates.len()];
-        self.stack.push(StackFrame { branch, here, cursor: 0, passed: 0, waiting });
+        let point = Some(branch.first_injection_point());
+        let deferred = vec![0; self.candidates.len()];
+        self.stack.push(StackFrame { branch, point, cursor: 0, points_passed: 0, deferred });
     }
 
     /// Takes a step of the run that is being tried, or another way on from it.
-    fn turn(&mut self) {
+    fn explore_next(&mut self) {
         let Some(frame) = self.stack.last_mut() else {
             self.next_level();
             return;
         };
-        let Some(here) = frame.here else {
+        let Some(here) = frame.point else {
             self.step();
             return;
         };
         let way = frame.cursor;
         frame.cursor += 1;
         match (self.candidates.get(way).copied(), here) {
-            (Some(fault), _) => self.try_to_begin(fault, here),
+            (Some(fault), _) => self.try_begin_fault(fault, here),
             (None, InjectionPoint::Step(at)) if way - self.candidates.len() < self.level => {
-                self.try_to_end(way - self.candidates.len(), at);
+                self.try_end_fault(way - self.candidates.len(), at);
             }
-            (None, _) => self.go_on(here),
+            (None, _) => self.pass_point(here),
         }
     }
 
-    fn try_to_begin(&mut self, fault: Fault, here: InjectionPoint) {
+    fn try_begin_fault(&mut self, fault: Fault, here: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
-        if frame.branch.begun() == self.level {
+        if frame.branch.fault_count() == self.level {
             frame.cursor = self.candidates.len();
             return;
         }
         let way = frame.cursor - 1;
-        let alike = frame.branch.stands_for(&fault);
-        match frame.branch.onset(&fault, here) {
-            Onset::Distinct if alike > 0 => {
-                let as_many = 1 + std::mem::take(&mut frame.waiting[way]);
+        let alike = frame.branch.symmetry_weight(&fault);
+        match frame.branch.injection_effect(&fault, here) {
+            InjectionEffect::Distinct if alike > 0 => {
+                let as_many = 1 + std::mem::take(&mut frame.deferred[way]);
                 let mut other = frame.fork(self.level - 1);
-                other.branch.begin(fault, here);
+                other.branch.begin_fault(fault, here);
                 other.branch.weight *= as_many;
                 self.enter(other);
             }
             // Another server stands for this one, and for what has waited here too.
-            Onset::Distinct => frame.waiting[way] = 0,
-            Onset::SameAsNext => frame.waiting[way] += 1,
-            Onset::SameAsPrevious => self.runs += frame.branch.weight * alike,
-            Onset::Impossible => {}
+            InjectionEffect::Distinct => frame.deferred[way] = 0,
+            InjectionEffect::SameAsNext => frame.deferred[way] += 1,
+            InjectionEffect::SameAsPrevious => self.runs += frame.branch.weight * alike,
+            InjectionEffect::Impossible => {}
         }
     }
 
-    fn try_to_end(&mut self, number: usize, to: Time) {
+    fn try_end_fault(&mut self, number: usize, to: Time) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
@@ -220,7 +220,7 @@ impl Search {
         }
         if frame.branch.has_effect(number) {
             let mut other = frame.fork(self.level);
-            other.branch.end(number, to);
+            other.branch.end_fault(number, to);
             self.enter(other);
         } else {
             self.runs += frame.branch.weight;
@@ -229,43 +229,43 @@ impl Search {
 
     /// Goes on from a place where nothing else begins or ends. Only faults that have lasted as long
     /// as they can end here.
-    fn go_on(&mut self, here: InjectionPoint) {
+    fn pass_point(&mut self, here: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
         if let InjectionPoint::Step(at) = here {
-            frame.branch.end_longest(at);
+            frame.branch.end_faults_at_max_duration(at);
         }
-        if frame.branch.begun() < self.level {
-            frame.branch.pass(here);
+        if frame.branch.fault_count() < self.level {
+            frame.branch.pass_point(here);
         }
-        frame.here = None;
+        frame.point = None;
         frame.cursor = 0;
-        frame.passed += 1;
+        frame.points_passed += 1;
     }
 
     /// Tries a run. One that has all its faults and knows when they end goes on in one way only.
     fn enter(&mut self, mut frame: StackFrame) {
         self.copies += 1;
         let branch = &frame.branch;
-        if self.is_too_long(branch) {
+        if self.exceeds_best(branch) {
             self.runs += branch.weight;
             return;
         }
         if branch.is_complete(self.level) {
-            frame.here = None;
+            frame.point = None;
         }
         self.stack.push(frame);
     }
 
     /// Whether its faults are longer by now than those of a run that is known to go wrong.
-    fn is_too_long(&self, branch: &Branch) -> bool {
+    fn exceeds_best(&self, branch: &Branch) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| branch.duration() > best.duration)
     }
 
     fn step(&mut self) {
         // What goes on has become longer since it was entered.
-        if self.stack.last().is_some_and(|frame| self.is_too_long(&frame.branch)) {
+        if self.stack.last().is_some_and(|frame| self.exceeds_best(&frame.branch)) {
             if let Some(frame) = self.stack.pop() {
                 self.runs += frame.branch.weight;
             }
@@ -277,17 +277,17 @@ impl Search {
         let goes_on = frame.branch.step();
         self.states += 1;
         let status = match frame.branch.status() {
-            Status::Open if !goes_on => frame.branch.final_status(),
+            MonitorStatus::Undecided if !goes_on => frame.branch.final_status(),
             status => status,
         };
         match status {
-            Status::Open if goes_on => {
+            MonitorStatus::Undecided if goes_on => {
                 // The run without faults stops at all its places too, to count them.
                 if self.level == 0 || !frame.branch.is_complete(self.level) {
-                    frame.here = frame.branch.place();
+                    frame.point = frame.branch.injection_point();
                 }
             }
-            Status::Open | Status::Good | Status::Bad => {
+            MonitorStatus::Undecided | MonitorStatus::Satisfied | MonitorStatus::Violated => {
                 if let Some(frame) = self.stack.pop() {
                     self.leave(frame, status);
                 }
@@ -296,28 +296,28 @@ impl Search {
     }
 
     /// Counts a run that is decided.
-    fn leave(&mut self, mut frame: StackFrame, status: Status) {
-        self.has_gaps |=
-            status == Status::Open || frame.branch.has_gaps() && self.space.requested_faults() > 0;
-        let missing = self.level - frame.branch.begun();
+    fn leave(&mut self, mut frame: StackFrame, status: MonitorStatus) {
+        self.has_undecided |= status == MonitorStatus::Undecided
+            || frame.branch.has_skipped_steps() && self.space.requested_faults() > 0;
+        let missing = self.level - frame.branch.fault_count();
         if missing == 1 {
             // The faults that waited for a later place have had no effect.
-            self.runs += frame.branch.weight * frame.waiting.iter().sum::<u64>();
+            self.runs += frame.branch.weight * frame.deferred.iter().sum::<u64>();
         }
         if missing == 0 {
             self.runs += frame.branch.weight;
-            if status == Status::Bad {
-                frame.branch.settle();
-                self.take(&frame.branch);
+            if status == MonitorStatus::Violated {
+                frame.branch.close_open_faults();
+                self.record_counterexample(&frame.branch);
             }
         }
         if self.level == 0 {
-            self.places = frame.passed;
+            self.point_count = frame.points_passed;
         }
     }
 
     /// Takes note of a run that goes wrong.
-    fn take(&mut self, branch: &Branch) {
+    fn record_counterexample(&mut self, branch: &Branch) {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
             let base = self.space.base();
@@ -328,7 +328,8 @@ impl Search {
             };
             let setup = base.with_faults(faults);
             // A replay may leave out other steps than the search did.
-            if !branch.has_gaps() || self.bounds.property.is_in(&Outcome::of(setup)) {
+            if !branch.has_skipped_steps() || self.bounds.property.occurred_in(&Outcome::of(setup))
+            {
                 self.best = Some((size, setup));
             }
         }
@@ -336,7 +337,7 @@ impl Search {
 
     fn next_level(&mut self) {
         if self.best.is_some() || self.level == usize::from(self.bounds().max_faults) {
-            self.is_over = true;
+            self.is_finished = true;
         } else {
             self.level += 1;
             self.start();
@@ -348,15 +349,15 @@ impl Search {
 mod tests {
     use super::*;
     use crate::search::FaultKinds;
-    use crate::{Check, Duration, FaultKind, Property, Redlock, Service, ServiceKind};
+    use crate::{Duration, FaultKind, Property, Redlock, Service, ServiceKind, StorageCheck};
 
     /// How many schedules are decided if no server stands for another one.
-    fn one_by_one(mut search: Search) -> u64 {
-        while !search.is_over {
+    fn count_without_symmetry(mut search: Search) -> u64 {
+        while !search.is_finished {
             for frame in &mut search.stack {
-                frame.branch.tell_servers_apart();
+                frame.branch.disable_symmetry();
             }
-            search.turn();
+            search.explore_next();
         }
         search.runs
     }
@@ -368,16 +369,16 @@ mod tests {
             panic!("the service is Redlock");
         };
         let three_nodes = Service::Redlock(Redlock { nodes: 3, ..redlock });
-        let setup = Setup { check: Check::Version, ..Setup::new(three_nodes) };
+        let setup = Setup { check: StorageCheck::Conditional, ..Setup::new(three_nodes) };
         let overwritten =
             |kinds| Bounds { kinds: FaultKinds::of(kinds), ..Bounds::new(Property::Overwritten) };
         for bounds in [
             overwritten(&[FaultKind::Partition]),
-            overwritten(&[FaultKind::Pause, FaultKind::Jump, FaultKind::Restart]),
+            overwritten(&[FaultKind::Pause, FaultKind::ClockJump, FaultKind::Restart]),
             Bounds::new(Property::LateWrite),
         ] {
             let alike = Search::new(setup, bounds).finish().runs;
-            assert_eq!(alike, one_by_one(Search::new(setup, bounds)), "{bounds:?}");
+            assert_eq!(alike, count_without_symmetry(Search::new(setup, bounds)), "{bounds:?}");
         }
     }
 }

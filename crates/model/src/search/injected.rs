@@ -16,8 +16,8 @@ pub struct InjectedFault {
 
 impl InjectedFault {
     /// Whether it still goes on at a later time.
-    pub fn goes_on(&self, at: Time) -> bool {
-        self.is_open || self.fault.outlasts(at.since(self.at))
+    pub fn is_active_at(&self, at: Time) -> bool {
+        self.is_open || self.fault.is_active_after(at.since(self.at))
     }
 
     /// Returns what it adds to the size of its schedule. An open fault counts for as long as it has
@@ -35,7 +35,7 @@ impl InjectedFault {
 
 /// The size of a schedule. Of two equally long ones, the earlier is the smaller.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct Size {
+pub struct ScheduleSize {
     /// The sizes of all its faults together.
     pub duration: Duration,
     /// When each of them begins.

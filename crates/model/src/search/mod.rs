@@ -18,4 +18,4 @@ mod symmetry;
 pub use bounds::{Bounds, FaultKinds};
 pub use explore::Search;
 pub use result::{SearchAnswer, SearchProgress, SearchResult};
-pub use space::{Obstacle, SearchSpace};
+pub use space::{SearchObstacle, SearchSpace};

@@ -55,7 +55,7 @@ pub struct SearchProgress {
     /// How many added faults the schedules have that it tries now.
     pub faults: u8,
     /// Which part of these it has tried, from 0 to 1.
-    pub part: f64,
+    pub fraction: f64,
     /// How many schedules are decided, with those of fewer faults.
     pub runs: u64,
 }

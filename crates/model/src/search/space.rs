@@ -1,7 +1,7 @@
 //! Which faults a search can add to a run, and for how long.
 
 use super::bounds::{Bounds, FaultKinds};
-use crate::fault::table::Trial;
+use crate::fault::table::SearchExtent;
 use crate::fault::{Extent, Fault, FaultList};
 use crate::setup::Setup;
 use crate::time::Duration;
@@ -23,29 +23,29 @@ pub struct SearchSpace {
     base: Setup,
     bounds: Bounds,
     /// A duration that faults can reach even if the setup gives no reason for it.
-    covered: Duration,
+    covered_duration: Duration,
     horizon: Duration,
 }
 
 /// Why no fault can be added to a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Obstacle {
-    /// The run already has [`FaultList::MOST`] faults.
-    NoRoom,
+pub enum SearchObstacle {
+    /// The run already has [`FaultList::MAX`] faults.
+    FaultListFull,
     /// None of the chosen kinds can happen to this service.
-    NoKind,
+    NoApplicableKind,
 }
 
 impl SearchSpace {
     /// Returns the schedules that add faults within `bounds` to those of `base`.
     pub fn new(base: Setup, bounds: Bounds) -> SearchSpace {
-        SearchSpace { base, bounds, covered: Duration::ZERO, horizon: Duration::FOREVER }
+        SearchSpace { base, bounds, covered_duration: Duration::ZERO, horizon: Duration::FOREVER }
     }
 
     /// Returns the space in which [`max_duration`](Self::max_duration) is at least `duration`.
     #[must_use]
     pub fn covering(self, duration: Duration) -> SearchSpace {
-        SearchSpace { covered: duration, ..self }
+        SearchSpace { covered_duration: duration, ..self }
     }
 
     /// Returns the space in which no added fault begins later than `horizon` into the run, or lasts
@@ -74,23 +74,28 @@ impl SearchSpace {
     /// many faults as the run has room for.
     pub fn bounds(&self) -> Bounds {
         Bounds {
-            max_faults: self.bounds.max_faults.min(self.room()).min(Bounds::MAX_FAULTS),
-            kinds: self.bounds.kinds.intersection(FaultKinds::possible(&self.base)),
+            max_faults: self
+                .bounds
+                .max_faults
+                .min(self.remaining_capacity())
+                .min(Bounds::MAX_FAULTS),
+            kinds: self.bounds.kinds.intersection(FaultKinds::applicable_to(&self.base)),
             ..self.bounds
         }
     }
 
-    fn room(&self) -> u8 {
-        (FaultList::MOST - self.base.faults.len()) as u8
+    fn remaining_capacity(&self) -> u8 {
+        (FaultList::MAX - self.base.faults.len()) as u8
     }
 
     /// Returns why none of the requested faults can be added, if none can.
-    pub fn obstacle(&self) -> Option<Obstacle> {
+    pub fn obstacle(&self) -> Option<SearchObstacle> {
         let Bounds { max_faults, kinds, .. } = self.bounds();
-        if self.room() == 0 {
-            Some(Obstacle::NoRoom)
+        if self.remaining_capacity() == 0 {
+            Some(SearchObstacle::FaultListFull)
         } else {
-            (max_faults > 0 && kinds == FaultKinds::NONE).then_some(Obstacle::NoKind)
+            (max_faults > 0 && kinds == FaultKinds::NONE)
+                .then_some(SearchObstacle::NoApplicableKind)
         }
     }
 
@@ -103,20 +108,23 @@ impl SearchSpace {
         let setup = &self.base;
         // The next scheduled job comes a period later, and a holder may retry for a whole deadline.
         let patience = setup.workload.period().unwrap_or_default()
-            + setup.workload.hold()
+            + setup.workload.min_hold()
             + setup.deadline.unwrap_or_default();
         let tenure = setup.profile().finite_lease()
             + patience
-            + setup.longest_work()
-            + setup.handover()
-            + setup.longest_trip() * 5;
+            + setup.max_work_duration()
+            + setup.handover_delay()
+            + setup.max_latency() * 5;
         let span = setup.last_start().since(setup.first_start());
         let own = setup
             .faults
             .iter()
-            .filter_map(|it| it.length().finite())
+            .filter_map(|it| it.duration().finite())
             .fold(span, |sum, it| sum + it);
-        (tenure * 2 + own).max(self.covered).round_up(Duration::from_secs(1)).min(self.horizon)
+        (tenure * 2 + own)
+            .max(self.covered_duration)
+            .round_up(Duration::from_secs(1))
+            .min(self.horizon)
     }
 
     /// Returns how far a clock jumps: by half the lease, or by a second more than the lease.
@@ -141,8 +149,8 @@ impl SearchSpace {
         let mut faults = Vec::new();
         for kind in self.bounds().kinds.iter() {
             let extents: Vec<Extent> =
-                kind.rules().trials.iter().flat_map(|&it| self.extents(it)).collect();
-            for target in self.base.tried_targets(kind) {
+                kind.rules().search_extents.iter().flat_map(|&it| self.extents(it)).collect();
+            for target in self.base.search_targets(kind) {
                 faults.extend(extents.iter().map(|&extent| Fault::new(kind, target, extent)));
             }
         }
@@ -150,12 +158,12 @@ impl SearchSpace {
     }
 
     /// Returns the extents with which a fault begins in `trial`.
-    pub fn extents(&self, trial: Trial) -> Vec<Extent> {
+    pub fn extents(&self, trial: SearchExtent) -> Vec<Extent> {
         match trial {
-            Trial::AnyLength => vec![Extent::For(self.max_duration())],
-            Trial::Downtimes => self.downtimes().into_iter().map(Extent::For).collect(),
-            Trial::ClockSteps => self.clock_jumps().map(Extent::By).into(),
-            Trial::Only(extent) => vec![extent],
+            SearchExtent::AnyDuration => vec![Extent::For(self.max_duration())],
+            SearchExtent::Downtimes => self.downtimes().into_iter().map(Extent::For).collect(),
+            SearchExtent::ClockJumps => self.clock_jumps().map(Extent::By).into(),
+            SearchExtent::Fixed(extent) => vec![extent],
         }
     }
 }

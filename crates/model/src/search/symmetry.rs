@@ -5,13 +5,13 @@ use crate::setup::Setup;
 
 /// Some lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Servers(u8);
+pub struct ServerSet(u8);
 
-impl Servers {
+impl ServerSet {
     /// The servers that behave alike, because no fault of the setup hits a single one of them. With
     /// jitter there are none, because the messages of each take their own time.
-    pub fn alike(setup: &Setup) -> Servers {
-        let mut servers = Servers(0);
+    pub fn symmetric(setup: &Setup) -> ServerSet {
+        let mut servers = ServerSet(0);
         if setup.jitter.is_zero() {
             servers.0 = (1 << setup.servers()) - 1;
         }

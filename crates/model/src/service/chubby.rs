@@ -1,11 +1,11 @@
 //! The options and the rules of Chubby.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
 /// How long a client waits in jeopardy for a new master.
-const GRACE: Duration = Duration::from_secs(45);
+const GRACE_PERIOD: Duration = Duration::from_secs(45);
 
 /// Chubby: a lock with a sequencer.
 ///
@@ -36,46 +36,51 @@ pub struct Chubby {
     /// The lease that clients ask for.
     pub lease: Duration,
     /// How long the lock is held back after its holder has failed. `None`: not at all.
-    pub lockdelay: Option<Duration>,
+    pub lock_delay: Option<Duration>,
 }
 
 impl Chubby {
-    pub(super) fn profile(&self) -> Profile {
-        let silence = |more| Deadline { since: Since::Sent, thirds: 3, more, scan: Duration::ZERO };
-        Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
+        let silence = |extra| SilenceTimeout {
+            origin: TimeoutOrigin::RequestSent,
+            lease_thirds: 3,
+            extra,
+            check_interval: Duration::ZERO,
+        };
+        ServiceProfile {
             protocol: Protocol::Sessions(SessionRules {
-                bucket: Duration::ZERO,
-                scan: Duration::ZERO,
-                election_bonus: Duration::ZERO,
+                expiry_bucket: Duration::ZERO,
+                expiry_scan_interval: Duration::ZERO,
+                election_extension: Duration::ZERO,
                 any_message_renews: false,
-                lock_delay: self.lockdelay.unwrap_or_default(),
-                delay_retry: Duration::ZERO,
-                grace: Duration::ZERO,
+                lock_delay: self.lock_delay.unwrap_or_default(),
+                lock_delay_retry_interval: Duration::ZERO,
+                grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: true,
                 watch_outlives_session: false,
-                rechecks: true,
-                connection: Connection::Kept,
-                patience: None,
-                doubt: Some(silence(Duration::ZERO)),
-                given_up: silence(GRACE),
+                rechecks_ownership: true,
+                on_leader_loss: ConnectionPolicy::KeepOpen,
+                error_retry_window: None,
+                disconnect_timeout: Some(silence(Duration::ZERO)),
+                session_loss_timeout: silence(GRACE_PERIOD),
             }),
             servers: 1,
             granted_lease: self.lease,
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 3),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 3),
+            renewal_deadline: None,
             library_renews: true,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Election,
-            forgets: false,
-            release_delay: self.lockdelay.unwrap_or_default(),
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Election,
+            loses_locks_on_restart: false,
+            max_handover_delay: self.lock_delay.unwrap_or_default(),
+            scan_period: Duration::ZERO,
             is_random: false,
         }
     }

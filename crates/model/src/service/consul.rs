@@ -1,13 +1,13 @@
 //! The options and the rules of Consul.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
-const LOCK_DELAY: Duration = Duration::from_secs(15);
-const RETRY: Duration = Duration::from_secs(5);
-const MONITOR_RETRIES: Duration = Duration::from_secs(3);
-const BLOCKING_QUERY: Duration = Duration::from_secs(300);
+const DEFAULT_LOCK_DELAY: Duration = Duration::from_secs(15);
+const LOCK_RETRY_INTERVAL: Duration = Duration::from_secs(5);
+const MONITOR_RETRY_WINDOW: Duration = Duration::from_secs(3);
+const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Consul: a key that a session has acquired, as the Go client and `consul lock` use it.
 ///
@@ -34,34 +34,34 @@ pub struct Consul {
     /// The lease that clients ask for.
     pub lease: Duration,
     /// How long the lock is held back after its holder has failed. `None`: 15 s.
-    pub lockdelay: Option<Duration>,
+    pub lock_delay: Option<Duration>,
 }
 
 impl Consul {
-    pub(super) fn profile(&self) -> Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
         let granted_lease = self.lease.clamp(Duration::from_secs(10), Duration::from_secs(86_400));
-        let lock_delay = self.lockdelay.unwrap_or(LOCK_DELAY);
-        Profile {
+        let lock_delay = self.lock_delay.unwrap_or(DEFAULT_LOCK_DELAY);
+        ServiceProfile {
             protocol: Protocol::Sessions(SessionRules {
-                bucket: Duration::ZERO,
-                scan: Duration::ZERO,
-                election_bonus: Duration::ZERO,
+                expiry_bucket: Duration::ZERO,
+                expiry_scan_interval: Duration::ZERO,
+                election_extension: Duration::ZERO,
                 any_message_renews: false,
                 lock_delay,
-                delay_retry: RETRY,
-                grace: granted_lease,
+                lock_delay_retry_interval: LOCK_RETRY_INTERVAL,
+                grace_period: granted_lease,
                 holder_watches: true,
                 token_comes_with_grant: true,
                 watch_outlives_session: false,
-                rechecks: true,
-                connection: Connection::Kept,
-                patience: Some(MONITOR_RETRIES),
-                doubt: None,
-                given_up: Deadline {
-                    since: Since::Heard,
-                    thirds: 6,
-                    more: BLOCKING_QUERY,
-                    scan: Duration::ZERO,
+                rechecks_ownership: true,
+                on_leader_loss: ConnectionPolicy::KeepOpen,
+                error_retry_window: Some(MONITOR_RETRY_WINDOW),
+                disconnect_timeout: None,
+                session_loss_timeout: SilenceTimeout {
+                    origin: TimeoutOrigin::ReplyReceived,
+                    lease_thirds: 6,
+                    extra: BLOCKING_QUERY_TIMEOUT,
+                    check_interval: Duration::ZERO,
                 },
             }),
             servers: 1,
@@ -69,19 +69,19 @@ impl Consul {
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 2),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 2),
+            renewal_deadline: None,
             library_renews: true,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Election,
-            forgets: false,
-            release_delay: granted_lease
+            failover: FailoverMode::Election,
+            loses_locks_on_restart: false,
+            max_handover_delay: granted_lease
                 + lock_delay
-                + if lock_delay.is_zero() { Duration::ZERO } else { RETRY },
-            cycle: Duration::ZERO,
+                + if lock_delay.is_zero() { Duration::ZERO } else { LOCK_RETRY_INTERVAL },
+            scan_period: Duration::ZERO,
             is_random: false,
         }
     }

@@ -1,13 +1,13 @@
 //! The options and the rules of etcd.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
-const SCAN: Duration = Duration::from_millis(500);
-const LOOK: Duration = Duration::from_secs(1);
+const EXPIRY_SCAN_INTERVAL: Duration = Duration::from_millis(500);
+const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const ELECTION_TIMEOUT: Duration = Duration::from_millis(1_000);
-const LEAST_LEASE: Duration = Duration::from_secs(2);
+const MIN_LEASE_TTL: Duration = Duration::from_secs(2);
 
 /// etcd: a key under a lease, as its `concurrency` package makes it.
 ///
@@ -49,47 +49,47 @@ pub struct Etcd {
 }
 
 impl Etcd {
-    pub(super) fn profile(&self) -> Profile {
-        Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
+        ServiceProfile {
             protocol: Protocol::Sessions(SessionRules {
-                bucket: Duration::ZERO,
-                scan: SCAN,
-                election_bonus: ELECTION_TIMEOUT,
+                expiry_bucket: Duration::ZERO,
+                expiry_scan_interval: EXPIRY_SCAN_INTERVAL,
+                election_extension: ELECTION_TIMEOUT,
                 any_message_renews: false,
                 lock_delay: Duration::ZERO,
-                delay_retry: Duration::ZERO,
-                grace: Duration::ZERO,
+                lock_delay_retry_interval: Duration::ZERO,
+                grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: false,
                 watch_outlives_session: true,
-                rechecks: self.recheck,
-                connection: Connection::Kept,
-                patience: None,
-                doubt: None,
-                given_up: Deadline {
-                    since: Since::Heard,
-                    thirds: 3,
-                    more: Duration::ZERO,
-                    scan: LOOK,
+                rechecks_ownership: self.recheck,
+                on_leader_loss: ConnectionPolicy::KeepOpen,
+                error_retry_window: None,
+                disconnect_timeout: None,
+                session_loss_timeout: SilenceTimeout {
+                    origin: TimeoutOrigin::ReplyReceived,
+                    lease_thirds: 3,
+                    extra: Duration::ZERO,
+                    check_interval: DEADLINE_CHECK_INTERVAL,
                 },
             }),
             servers: 1,
-            granted_lease: self.lease.round_up(Duration::from_secs(1)).max(LEAST_LEASE),
+            granted_lease: self.lease.round_up(Duration::from_secs(1)).max(MIN_LEASE_TTL),
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 3),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 3),
+            renewal_deadline: None,
             library_renews: true,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Election,
-            forgets: false,
-            release_delay: SCAN,
+            failover: FailoverMode::Election,
+            loses_locks_on_restart: false,
+            max_handover_delay: EXPIRY_SCAN_INTERVAL,
             // Scans come every 0.5 s, and clients look every 1 s, so both repeat after 1 s.
-            cycle: LOOK,
+            scan_period: DEADLINE_CHECK_INTERVAL,
             is_random: false,
         }
     }

@@ -1,6 +1,6 @@
 //! The options and the rules of Kubernetes.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{Protocol, RecordRules, ReleaseMode};
 use crate::time::Duration;
 
@@ -38,16 +38,16 @@ pub struct Kubernetes {
     /// Whose lock a release frees.
     pub release: ReleaseMode,
     /// Whether a waiter draws the waits that delay its takeover most.
-    pub is_unlucky: bool,
+    pub worst_case_backoff: bool,
 }
 
 impl Kubernetes {
-    pub(super) fn profile(&self) -> Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
         let granted_lease = Duration::from_secs((self.lease.as_millis() / 1_000).max(1));
-        Profile {
+        ServiceProfile {
             protocol: Protocol::Record(RecordRules {
                 release: self.release,
-                is_unlucky: self.is_unlucky,
+                worst_case_backoff: self.worst_case_backoff,
                 polls_per_interval: 1,
             }),
             servers: 1,
@@ -55,17 +55,17 @@ impl Kubernetes {
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(2, 15),
-            deadline: Some(granted_lease * 2 / 3),
+            renewal_interval: RenewalInterval::Fraction(2, 15),
+            renewal_deadline: Some(granted_lease * 2 / 3),
             library_renews: true,
-            library_releases: false,
+            library_releases_at_shutdown: false,
             can_omit_expiry: false,
-            failover: Failover::Election,
-            forgets: false,
-            release_delay: Duration::ZERO,
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Election,
+            loses_locks_on_restart: false,
+            max_handover_delay: Duration::ZERO,
+            scan_period: Duration::ZERO,
             is_random: true,
         }
     }

@@ -16,14 +16,14 @@ pub use consul::Consul;
 pub use etcd::Etcd;
 pub use kubernetes::Kubernetes;
 pub use postgres::Postgres;
-pub use profile::{Failover, LeaseClock, Profile, RenewalInterval};
+pub use profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 pub use redis::Redis;
 pub use redlock::Redlock;
 pub use shedlock::ShedLock;
 pub use zookeeper::ZooKeeper;
 
 use crate::enumerable::enumerable;
-use crate::protocol::{Polling, ReleaseMode, RenewMode};
+use crate::protocol::{PollingPolicy, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
 enumerable! {
@@ -77,7 +77,8 @@ impl Service {
     /// Returns a service with its default options, whose clients request `lease`. PostgreSQL has no
     /// lease, and ignores it.
     pub fn new(kind: ServiceKind, lease: Duration) -> Service {
-        let (polling, release, lag) = (Polling::DEFAULT, ReleaseMode::Safe, Redis::DEFAULT_LAG);
+        let (polling, release, replication_lag) =
+            (PollingPolicy::DEFAULT, ReleaseMode::Safe, Redis::DEFAULT_REPLICATION_LAG);
         match kind {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: true }),
             ServiceKind::ZooKeeper => Service::ZooKeeper(ZooKeeper {
@@ -88,27 +89,31 @@ impl Service {
             ServiceKind::Redis => Service::Redis(Redis {
                 lease,
                 polling,
-                counts: false,
+                issues_tokens: false,
                 release,
-                extend: RenewMode::Safe,
-                lag,
+                renew_mode: RenewMode::Safe,
+                replication_lag,
                 is_once_per_period: false,
             }),
             ServiceKind::Redlock => {
                 Service::Redlock(Redlock { lease, nodes: Redlock::DEFAULT_NODES, polling })
             }
-            ServiceKind::Chubby => Service::Chubby(Chubby { lease, lockdelay: None }),
+            ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay: None }),
             ServiceKind::Kubernetes => {
-                Service::Kubernetes(Kubernetes { lease, release, is_unlucky: false })
+                Service::Kubernetes(Kubernetes { lease, release, worst_case_backoff: false })
             }
             ServiceKind::Postgres => Service::Postgres(Postgres {
                 is_pooled: false,
                 keepalive: Postgres::DEFAULT_KEEPALIVE,
             }),
-            ServiceKind::ShedLock => {
-                Service::ShedLock(ShedLock { lease, polling, release, lag, dbtime: false })
-            }
-            ServiceKind::Consul => Service::Consul(Consul { lease, lockdelay: None }),
+            ServiceKind::ShedLock => Service::ShedLock(ShedLock {
+                lease,
+                polling,
+                release,
+                replication_lag,
+                uses_db_time: false,
+            }),
+            ServiceKind::Consul => Service::Consul(Consul { lease, lock_delay: None }),
         }
     }
 
@@ -122,7 +127,7 @@ impl Service {
     }
 
     /// Returns the lease that clients request, or `None` if the service has no leases. The service may
-    /// [grant](Profile::granted_lease) another one.
+    /// [grant](ServiceProfile::granted_lease) another one.
     pub fn requested_lease(mut self) -> Option<Duration> {
         self.lease_mut().copied()
     }
@@ -141,16 +146,16 @@ impl Service {
         }
     }
 
-    /// Returns the service whose polling waiters never give up. If `is_unlucky`, they always draw the
+    /// Returns the service whose polling waiters never give up. If `worst_case_backoff`, they always draw the
     /// wait that delays them most.
-    pub(crate) fn with_endless_polling(mut self, is_unlucky: bool) -> Service {
+    pub(crate) fn with_unlimited_attempts(mut self, worst_case_backoff: bool) -> Service {
         match &mut self {
             Service::Redis(Redis { polling, .. })
             | Service::Redlock(Redlock { polling, .. })
             | Service::ShedLock(ShedLock { polling, .. }) => {
-                *polling = Polling { tries: None, is_unlucky, ..*polling };
+                *polling = PollingPolicy { max_attempts: None, worst_case_backoff, ..*polling };
             }
-            Service::Kubernetes(service) => service.is_unlucky = is_unlucky,
+            Service::Kubernetes(service) => service.worst_case_backoff = worst_case_backoff,
             Service::Etcd(_)
             | Service::ZooKeeper(_)
             | Service::Chubby(_)
@@ -176,7 +181,7 @@ impl Service {
     }
 
     /// Its rules with these options.
-    pub fn profile(&self) -> Profile {
+    pub fn profile(&self) -> ServiceProfile {
         match self {
             Service::Etcd(service) => service.profile(),
             Service::ZooKeeper(service) => service.profile(),

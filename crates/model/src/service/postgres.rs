@@ -1,6 +1,6 @@
 //! The options and the rules of PostgreSQL.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionRules, Protocol};
 use crate::time::Duration;
 
@@ -42,9 +42,9 @@ impl Postgres {
     /// The default of Linux, which waits two hours and then sends nine probes (`tcp(7)`).
     pub const DEFAULT_KEEPALIVE: Duration = Duration::from_secs(7_200 + 9 * 75);
 
-    pub(super) fn profile(&self) -> Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
         let is_pooled = self.is_pooled;
-        Profile {
+        ServiceProfile {
             protocol: Protocol::Connection(ConnectionRules {
                 keepalive: self.keepalive,
                 is_pooled,
@@ -54,17 +54,17 @@ impl Postgres {
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: false,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: true,
-            interval: RenewalInterval::Fixed(CHECK_INTERVAL),
-            deadline: Some(CHECK_DEADLINE),
+            renewal_interval: RenewalInterval::Fixed(CHECK_INTERVAL),
+            renewal_deadline: Some(CHECK_DEADLINE),
             library_renews: false,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: true,
-            failover: Failover::Promotion,
-            forgets: false,
-            release_delay: Duration::ZERO,
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Promotion,
+            loses_locks_on_restart: false,
+            max_handover_delay: Duration::ZERO,
+            scan_period: Duration::ZERO,
             is_random: is_pooled,
         }
     }

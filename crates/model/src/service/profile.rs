@@ -1,4 +1,4 @@
-//! What differs between lock services: one [`Profile`] for each.
+//! What differs between lock services: one [`ServiceProfile`] for each.
 //!
 //! There are no defaults, so a new service has to answer every question here. The compiler says
 //! which ones are open.
@@ -13,7 +13,7 @@ const NOMINAL_LEASE: Duration = Duration::from_secs(5);
 ///
 /// Each service makes one from its options. It has a file of its own, which names the sources.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Profile {
+pub struct ServiceProfile {
     /// How clients and servers talk.
     pub protocol: Protocol,
     /// How many servers a client talks to.
@@ -27,31 +27,31 @@ pub struct Profile {
     /// Whether a new holder gets a number that is higher than those before it.
     pub has_tokens: bool,
     /// Whether a client holds the lock under a random value of its own.
-    pub has_values: bool,
+    pub has_lock_values: bool,
 
     /// Whether the lock is in an SQL database, so that a write can commit together with it.
     pub has_transactions: bool,
     /// How often the usual client library renews, if it does.
-    pub interval: RenewalInterval,
+    pub renewal_interval: RenewalInterval,
     /// How long that library tries to renew before it gives up, if it has such a deadline.
-    pub deadline: Option<Duration>,
+    pub renewal_deadline: Option<Duration>,
     /// Whether the usual client library renews a holder's lease by itself, from a thread of its own
     /// that goes on while the client works.
     pub library_renews: bool,
     /// Whether the usual client releases its lock when it is shut down in good order.
-    pub library_releases: bool,
+    pub library_releases_at_shutdown: bool,
     /// Whether a lock can be taken without any expiry.
     pub can_omit_expiry: bool,
     /// What the service does when it loses its leader or its primary.
-    pub failover: Failover,
+    pub failover: FailoverMode,
     /// Whether a server that restarts has forgotten the locks that it gave.
-    pub forgets: bool,
+    pub loses_locks_on_restart: bool,
     /// How long after the end of a lease the lock may become free, and a waiter may ask for it.
-    /// [`Setup::handover`](crate::Setup::handover) adds the polls of a waiter that times the lease.
-    pub release_delay: Duration,
+    /// [`Setup::handover_delay`](crate::Setup::handover_delay) adds the polls of a waiter that times the lease.
+    pub max_handover_delay: Duration,
     /// The period after which the regular work of the service, such as scans for leases that are
     /// over, repeats. Zero if there is no such work.
-    pub cycle: Duration,
+    pub scan_period: Duration,
     /// Whether chance decides about a run, even if messages take equally long.
     pub is_random: bool,
 }
@@ -67,7 +67,7 @@ pub enum RenewalInterval {
 
 impl RenewalInterval {
     /// Its length with a lease.
-    pub fn of(self, lease: Duration) -> Duration {
+    pub fn for_lease(self, lease: Duration) -> Duration {
         match self {
             RenewalInterval::Fraction(numerator, denominator) => lease * numerator / denominator,
             RenewalInterval::Fixed(length) => length,
@@ -86,7 +86,7 @@ pub enum LeaseClock {
 
 /// What a service does when it loses its leader or its primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Failover {
+pub enum FailoverMode {
     /// The others elect a new leader. They know every lock.
     Election,
     /// A replica takes over. It is a little behind, so it does not know the newest locks.
@@ -95,15 +95,15 @@ pub enum Failover {
     Restart,
 }
 
-impl Profile {
+impl ServiceProfile {
     /// Whether the service has leases at all.
     pub fn has_lease(&self) -> bool {
         !matches!(self.protocol, Protocol::Connection(_))
     }
 
     /// Whether a lock outlives a restart of all servers. No connection does.
-    pub fn stores_locks(&self) -> bool {
-        !self.forgets && self.has_lease()
+    pub fn persists_locks(&self) -> bool {
+        !self.loses_locks_on_restart && self.has_lease()
     }
 
     /// Whether the lock ends by itself if nobody renews it.
@@ -132,13 +132,13 @@ impl Profile {
     }
 
     /// Whether the wall clocks of the clients end a lease.
-    pub fn goes_by_client_clocks(&self) -> bool {
-        matches!(self.protocol, Protocol::Keys(rules) if rules.client_time)
+    pub fn uses_client_clocks(&self) -> bool {
+        matches!(self.protocol, Protocol::Keys(rules) if rules.uses_client_clocks)
     }
 
     /// Whether the service keeps the minimum hold, so that a client need not wait for its end.
-    pub fn keeps_hold(&self) -> bool {
-        matches!(self.protocol, Protocol::Keys(rules) if rules.keeps_hold)
+    pub fn enforces_min_hold(&self) -> bool {
+        matches!(self.protocol, Protocol::Keys(rules) if rules.enforces_min_hold)
     }
 
     /// How long the lock is held back after its holder has failed.
@@ -162,7 +162,7 @@ impl Profile {
 
     /// Returns after how many attempts a waiter gives up, or `None` if it never does.
     pub fn max_attempts(&self) -> Option<u32> {
-        if let Protocol::Keys(rules) = self.protocol { rules.polling.tries } else { None }
+        if let Protocol::Keys(rules) = self.protocol { rules.polling.max_attempts } else { None }
     }
 
     /// What a client takes off its lease for clocks that run at different rates.

@@ -1,7 +1,7 @@
 //! The options and the rules of Redis.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
 /// Redis: one server, and a key with a time to live.
@@ -40,37 +40,37 @@ pub struct Redis {
     /// The time to live of the key. With [`Duration::FOREVER`], it never expires.
     pub lease: Duration,
     /// How a waiter asks again.
-    pub polling: Polling,
+    pub polling: PollingPolicy,
     /// Whether each new holder increments a counter, for a fencing token.
-    pub counts: bool,
+    pub issues_tokens: bool,
     /// Whose lock a release frees.
     pub release: ReleaseMode,
     /// What a renewal does with a key that is not the client's own.
-    pub extend: RenewMode,
+    pub renew_mode: RenewMode,
     /// How far the replica is behind.
-    pub lag: Duration,
+    pub replication_lag: Duration,
     /// Whether each period of a job has a second key, which nobody releases.
     pub is_once_per_period: bool,
 }
 
 impl Redis {
     /// The replication lag that the model assumes by default.
-    pub const DEFAULT_LAG: Duration = Duration::from_millis(100);
+    pub const DEFAULT_REPLICATION_LAG: Duration = Duration::from_millis(100);
 
-    pub(super) fn profile(&self) -> Profile {
-        let counts = self.counts;
-        Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
+        let issues_tokens = self.issues_tokens;
+        ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
                 drift_allowance: Duration::ZERO,
-                timeout: Duration::from_millis(500),
-                insists: true,
-                counts,
+                request_timeout: Duration::from_millis(500),
+                retries_release: true,
+                issues_tokens,
                 release: self.release,
-                extend: self.extend,
-                lag: Some(self.lag),
-                client_time: false,
-                keeps_hold: false,
-                cleans_up: true,
+                renew_mode: self.renew_mode,
+                replication_lag: Some(self.replication_lag),
+                uses_client_clocks: false,
+                enforces_min_hold: false,
+                releases_after_timeout: true,
                 polling: self.polling,
                 is_once_per_period: self.is_once_per_period,
             }),
@@ -81,18 +81,18 @@ impl Redis {
                 .map_or(Duration::FOREVER, |it| Duration::from_millis(it.as_millis())),
             lease_clock: LeaseClock::Wall,
             client_clock: LeaseClock::Wall,
-            has_tokens: counts,
-            has_values: true,
+            has_tokens: issues_tokens,
+            has_lock_values: true,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 3),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 3),
+            renewal_deadline: None,
             library_renews: false,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: true,
-            failover: Failover::Promotion,
-            forgets: true,
-            release_delay: self.polling.retry,
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Promotion,
+            loses_locks_on_restart: true,
+            max_handover_delay: self.polling.retry_delay,
+            scan_period: Duration::ZERO,
             is_random: true,
         }
     }

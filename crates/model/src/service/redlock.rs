@@ -1,8 +1,8 @@
 //! The options and the rules of Redlock.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::node::ServerId;
-use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
+use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
 /// Redlock: a majority of Redis servers that know nothing of each other.
@@ -28,47 +28,47 @@ pub struct Redlock {
     /// How many servers there are, from 1 to 7.
     pub nodes: u8,
     /// How a waiter asks again.
-    pub polling: Polling,
+    pub polling: PollingPolicy,
 }
 
 impl Redlock {
     /// The number of servers in the examples of Redis's description of the algorithm.
     pub const DEFAULT_NODES: u8 = 5;
 
-    pub(super) fn profile(&self) -> Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
         let granted_lease = Duration::from_millis(self.lease.as_millis());
-        Profile {
+        ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
                 drift_allowance: granted_lease / 100 + Duration::from_millis(2),
-                timeout: Duration::from_millis(50),
+                request_timeout: Duration::from_millis(50),
                 // A key that is not deleted ends by itself.
-                insists: false,
-                counts: false,
+                retries_release: false,
+                issues_tokens: false,
                 release: ReleaseMode::Safe,
-                extend: RenewMode::Safe,
-                lag: None,
-                client_time: false,
-                keeps_hold: false,
-                cleans_up: true,
+                renew_mode: RenewMode::Safe,
+                replication_lag: None,
+                uses_client_clocks: false,
+                enforces_min_hold: false,
+                releases_after_timeout: true,
                 polling: self.polling,
                 is_once_per_period: false,
             }),
-            servers: self.nodes.clamp(1, ServerId::MOST),
+            servers: self.nodes.clamp(1, ServerId::MAX),
             granted_lease,
             lease_clock: LeaseClock::Wall,
             client_clock: LeaseClock::Wall,
             has_tokens: false,
-            has_values: true,
+            has_lock_values: true,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 3),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 3),
+            renewal_deadline: None,
             library_renews: false,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Restart,
-            forgets: true,
-            release_delay: self.polling.retry,
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Restart,
+            loses_locks_on_restart: true,
+            max_handover_delay: self.polling.retry_delay,
+            scan_period: Duration::ZERO,
             is_random: true,
         }
     }

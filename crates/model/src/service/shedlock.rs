@@ -1,7 +1,7 @@
 //! The options and the rules of ShedLock.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{KeyRules, Polling, Protocol, ReleaseMode, RenewMode};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
 /// ShedLock: a row with an expiry in an SQL database.
@@ -18,7 +18,7 @@ use crate::time::Duration;
 /// - ShedLock tries once and never waits. In other workloads, the program calls it in a loop.
 /// - An asynchronous replica can lack the last change of the row.
 ///
-/// `storage=transaction` is the program's own work: it locks the row `FOR SHARE`, checks owner and
+/// `storage=transaction` is the program's own work: it locks the row `TIMED_EXTENT SHARE`, checks owner and
 /// time, and writes. It assumes a synchronous replica, since any other can lose commits too.
 ///
 /// Left out: the time between reading the clock and the update (ShedLock#132). A clock that is set
@@ -28,29 +28,29 @@ pub struct ShedLock {
     /// The setting `lockAtMostFor`.
     pub lease: Duration,
     /// How a waiter asks again.
-    pub polling: Polling,
+    pub polling: PollingPolicy,
     /// Whose lock a release frees.
     pub release: ReleaseMode,
     /// How far the replica is behind.
-    pub lag: Duration,
+    pub replication_lag: Duration,
     /// Whether it goes by the database's clock, and not by those of its clients.
-    pub dbtime: bool,
+    pub uses_db_time: bool,
 }
 
 impl ShedLock {
-    pub(super) fn profile(&self) -> Profile {
-        Profile {
+    pub(super) fn profile(&self) -> ServiceProfile {
+        ServiceProfile {
             protocol: Protocol::Keys(KeyRules {
                 drift_allowance: Duration::ZERO,
-                timeout: Duration::from_millis(500),
-                insists: false,
-                counts: false,
+                request_timeout: Duration::from_millis(500),
+                retries_release: false,
+                issues_tokens: false,
                 release: self.release,
-                extend: RenewMode::Safe,
-                lag: Some(self.lag),
-                client_time: !self.dbtime,
-                keeps_hold: true,
-                cleans_up: false,
+                renew_mode: RenewMode::Safe,
+                replication_lag: Some(self.replication_lag),
+                uses_client_clocks: !self.uses_db_time,
+                enforces_min_hold: true,
+                releases_after_timeout: false,
                 polling: self.polling,
                 is_once_per_period: false,
             }),
@@ -59,17 +59,17 @@ impl ShedLock {
             lease_clock: LeaseClock::Wall,
             client_clock: LeaseClock::Wall,
             has_tokens: false,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: true,
-            interval: RenewalInterval::Fraction(1, 2),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 2),
+            renewal_deadline: None,
             library_renews: false,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Promotion,
-            forgets: false,
-            release_delay: self.polling.retry,
-            cycle: Duration::ZERO,
+            failover: FailoverMode::Promotion,
+            loses_locks_on_restart: false,
+            max_handover_delay: self.polling.retry_delay,
+            scan_period: Duration::ZERO,
             is_random: true,
         }
     }

@@ -1,10 +1,10 @@
 //! The options and the rules of ZooKeeper.
 
-use super::profile::{Failover, LeaseClock, Profile, RenewalInterval};
-use crate::protocol::{Connection, Deadline, Protocol, SessionRules, Since};
+use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
+use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
-const RECONNECT: Duration = Duration::from_secs(1);
+const MAX_RECONNECT_BACKOFF: Duration = Duration::from_secs(1);
 
 /// ZooKeeper: an ephemeral sequential znode, as its lock recipe makes it.
 ///
@@ -49,53 +49,53 @@ impl ZooKeeper {
     pub const DEFAULT_TICK: Duration = Duration::from_secs(2);
 
     /// The longest session in ticks, unless `maxSessionTimeout` is set.
-    pub const MOST_TICKS: u64 = 20;
+    pub const MAX_SESSION_TICKS: u64 = 20;
 
-    pub(super) fn profile(&self) -> Profile {
-        let silence = |thirds| Deadline {
-            since: Since::Heard,
-            thirds,
-            more: Duration::ZERO,
-            scan: Duration::ZERO,
+    pub(super) fn profile(&self) -> ServiceProfile {
+        let silence = |lease_thirds| SilenceTimeout {
+            origin: TimeoutOrigin::ReplyReceived,
+            lease_thirds,
+            extra: Duration::ZERO,
+            check_interval: Duration::ZERO,
         };
-        Profile {
+        ServiceProfile {
             protocol: Protocol::Sessions(SessionRules {
                 // Buckets count from the beginning of the run.
-                bucket: self.tick,
-                scan: Duration::ZERO,
-                election_bonus: Duration::ZERO,
+                expiry_bucket: self.tick,
+                expiry_scan_interval: Duration::ZERO,
+                election_extension: Duration::ZERO,
                 any_message_renews: true,
                 lock_delay: Duration::ZERO,
-                delay_retry: Duration::ZERO,
-                grace: Duration::ZERO,
+                lock_delay_retry_interval: Duration::ZERO,
+                grace_period: Duration::ZERO,
                 holder_watches: false,
                 token_comes_with_grant: false,
                 watch_outlives_session: false,
-                rechecks: true,
-                connection: Connection::Closed { reconnect: RECONNECT },
-                patience: None,
-                doubt: Some(silence(2)),
-                given_up: silence(4),
+                rechecks_ownership: true,
+                on_leader_loss: ConnectionPolicy::Close { max_backoff: MAX_RECONNECT_BACKOFF },
+                error_retry_window: None,
+                disconnect_timeout: Some(silence(2)),
+                session_loss_timeout: silence(4),
             }),
             servers: 1,
             granted_lease: self
                 .lease
                 .max(self.tick * 2)
-                .min(self.max_session.unwrap_or(self.tick * ZooKeeper::MOST_TICKS)),
+                .min(self.max_session.unwrap_or(self.tick * ZooKeeper::MAX_SESSION_TICKS)),
             lease_clock: LeaseClock::Monotonic,
             client_clock: LeaseClock::Monotonic,
             has_tokens: true,
-            has_values: false,
+            has_lock_values: false,
             has_transactions: false,
-            interval: RenewalInterval::Fraction(1, 3),
-            deadline: None,
+            renewal_interval: RenewalInterval::Fraction(1, 3),
+            renewal_deadline: None,
             library_renews: true,
-            library_releases: true,
+            library_releases_at_shutdown: true,
             can_omit_expiry: false,
-            failover: Failover::Election,
-            forgets: false,
-            release_delay: self.tick,
-            cycle: self.tick,
+            failover: FailoverMode::Election,
+            loses_locks_on_restart: false,
+            max_handover_delay: self.tick,
+            scan_period: self.tick,
             is_random: true,
         }
     }
@@ -118,7 +118,11 @@ mod tests {
         };
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         for (heard, ends) in [(0, 6_000), (1_999, 6_000), (2_000, 8_000)] {
-            assert_eq!(rules.deadline(at(heard), Duration::from_secs(4)), at(ends), "{heard} ms");
+            assert_eq!(
+                rules.session_deadline(at(heard), Duration::from_secs(4)),
+                at(ends),
+                "{heard} ms"
+            );
         }
     }
 }

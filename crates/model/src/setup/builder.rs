@@ -5,9 +5,9 @@ use crate::fault::FaultList;
 use crate::node::ClientId;
 use crate::protocol::ClientRules;
 use crate::service::Service;
-use crate::storage::Check;
+use crate::storage::StorageCheck;
 use crate::time::{Duration, Time};
-use crate::workload::{Release, Unlock, Workload};
+use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
 
 impl ClientSetup {
     /// The default time between the first requests of two consecutive clients.
@@ -29,11 +29,12 @@ impl Setup {
     pub fn new(service: Service) -> Setup {
         let profile = service.profile();
         let renews = profile.library_renews && profile.expires();
-        let release = Release { unlock: Unlock::Confirmed, hold: Duration::ZERO };
+        let release =
+            ReleasePolicy { timing: ReleaseTiming::AfterWriteConfirmed, min_hold: Duration::ZERO };
         Setup {
             service,
             workload: Workload::Update { release, retries: false },
-            check: Check::Nothing,
+            check: StorageCheck::Unchecked,
             clients: Clients::new(2, |id| ClientSetup {
                 start: ClientSetup::default_start(id),
                 work: Duration::from_millis(500),
@@ -45,7 +46,7 @@ impl Setup {
             interval: None,
             deadline: None,
             renewal_abort: AbortPolicy::Never,
-            releases_at_shutdown: profile.library_releases,
+            releases_at_shutdown: profile.library_releases_at_shutdown,
             latency: Duration::from_millis(20),
             jitter: Duration::ZERO,
             slew: None,
@@ -95,7 +96,7 @@ impl Setup {
 
     /// Returns the setup in which every client starts `delay` later.
     #[must_use]
-    pub fn delayed(self, delay: Duration) -> Setup {
+    pub fn with_start_delay(self, delay: Duration) -> Setup {
         self.map_clients(|_, it| ClientSetup { start: it.start + delay, ..it })
     }
 }

@@ -1,13 +1,13 @@
 //! A leader and its standbys. The run is over when one client leads alone, after the last fault.
 
-use super::situation::Occupation::{Over, Working};
-use super::situation::Situation;
-use crate::outcome::Ending;
+use super::run_status::ClientStatus::{Exited, Working};
+use super::run_status::RunStatus;
+use crate::outcome::RunEndReason;
 
 /// How many writes in a row show that a leader is at work.
-const FEW_WRITES: u8 = 3;
+const MIN_WRITES_WITH_RENEWAL: u8 = 3;
 /// After so many, a run does not wait for the first renewal of a new and long lease.
-const MANY_WRITES: u8 = 20;
+const MIN_WRITES_WITHOUT_RENEWAL: u8 = 20;
 
 /// A client that leads, or stands by.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -16,46 +16,48 @@ pub struct Candidate {
     /// Whether it has given up its present attempt.
     pub has_failed: bool,
     /// How many of its writes were accepted in a row since the last fault.
-    streak: u8,
+    consecutive_writes: u8,
 }
 
 impl Candidate {
     pub fn new(retries: bool) -> Candidate {
-        Candidate { retries, has_failed: false, streak: 0 }
+        Candidate { retries, has_failed: false, consecutive_writes: 0 }
     }
 
     pub fn count_write(&mut self, is_accepted: bool) {
-        self.streak = if is_accepted { self.streak.saturating_add(1) } else { 0 };
+        self.consecutive_writes =
+            if is_accepted { self.consecutive_writes.saturating_add(1) } else { 0 };
     }
 
     /// Returns whether it competes again. A standby always does.
     pub fn end_attempt(&mut self, has_led: bool) -> bool {
-        self.streak = 0;
+        self.consecutive_writes = 0;
         std::mem::take(&mut self.has_failed) && (self.retries || !has_led)
     }
 
-    pub fn has_proved_itself(self, is_renewed: bool, is_fresh: bool) -> bool {
-        is_renewed && self.streak >= FEW_WRITES || is_fresh && self.streak >= MANY_WRITES
+    pub fn is_stable_leader(self, is_renewed: bool, is_fresh: bool) -> bool {
+        is_renewed && self.consecutive_writes >= MIN_WRITES_WITH_RENEWAL
+            || is_fresh && self.consecutive_writes >= MIN_WRITES_WITHOUT_RENEWAL
     }
 }
 
 /// Whether the holder of the lock leads alone, and no fault is left to change that.
-fn is_settled(run: &impl Situation) -> bool {
-    run.has_proven_holder()
-        && (run.count(Working) == 1 || run.is_lock_shared())
+fn has_converged(run: &impl RunStatus) -> bool {
+    run.has_stable_leader()
+        && (run.count_clients(Working) == 1 || run.is_lock_shared())
         && !run.has_pending_fault()
 }
 
-pub fn is_over(run: &impl Situation) -> bool {
-    run.is_quiet() && run.all_are(&[Over]) || run.is_at_standstill() || is_settled(run)
+pub fn is_finished(run: &impl RunStatus) -> bool {
+    run.is_quiescent() && run.all_clients_in(&[Exited]) || run.is_stuck() || has_converged(run)
 }
 
-pub fn ending(run: &impl Situation) -> Ending {
-    if is_settled(run) {
-        Ending::Complete
+pub fn ending(run: &impl RunStatus) -> RunEndReason {
+    if has_converged(run) {
+        RunEndReason::Complete
     } else if run.is_deadlocked() {
-        Ending::Deadlock
+        RunEndReason::Deadlock
     } else {
-        Ending::CutShort
+        RunEndReason::Truncated
     }
 }

@@ -3,14 +3,14 @@
 
 mod cron;
 mod leader;
-mod situation;
+mod run_status;
 mod update;
 
 pub use cron::Schedule;
-pub use situation::{Occupation, Situation};
+pub use run_status::{ClientStatus, RunStatus};
 
 use super::node::Period;
-use super::outcome::Ending;
+use super::outcome::RunEndReason;
 use super::time::Duration;
 use crate::enumerable::enumerable;
 
@@ -30,11 +30,11 @@ enumerable! {
 
 enumerable! {
     /// When a client releases the lock.
-    pub enum Unlock {
+    pub enum ReleaseTiming {
         /// When its write is confirmed.
-        Confirmed,
+        AfterWriteConfirmed,
         /// When it has sent its write, as inside a transaction that commits later.
-        Early,
+        AfterWriteSent,
     }
 }
 
@@ -67,7 +67,7 @@ pub enum Workload {
     /// See [`WorkloadKind::Update`].
     Update {
         /// When a client releases the lock.
-        release: Release,
+        release: ReleasePolicy,
         /// Whether a client begins again, up to twice, if it ends without a confirmed write.
         retries: bool,
     },
@@ -76,7 +76,7 @@ pub enum Workload {
         /// The length of a period.
         every: Duration,
         /// When a client releases the lock.
-        release: Release,
+        release: ReleasePolicy,
     },
     /// See [`WorkloadKind::Leader`].
     Leader {
@@ -87,11 +87,11 @@ pub enum Workload {
 
 /// When a client releases the lock after its work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Release {
+pub struct ReleasePolicy {
     /// Whether it waits for the answer to its write.
-    pub unlock: Unlock,
+    pub timing: ReleaseTiming,
     /// How long it keeps the lock at the least, if it gets to its write.
-    pub hold: Duration,
+    pub min_hold: Duration,
 }
 
 impl Workload {
@@ -113,7 +113,7 @@ impl Workload {
     }
 
     /// When a client releases the lock. `None`: it keeps it.
-    pub fn release(self) -> Option<Release> {
+    pub fn release_policy(self) -> Option<ReleasePolicy> {
         match self {
             Workload::Update { release, .. } | Workload::Cron { release, .. } => Some(release),
             Workload::Leader { .. } => None,
@@ -121,33 +121,33 @@ impl Workload {
     }
 
     /// The minimum hold; zero if there is none.
-    pub fn hold(self) -> Duration {
-        self.release().map_or(Duration::ZERO, |release| release.hold)
+    pub fn min_hold(self) -> Duration {
+        self.release_policy().map_or(Duration::ZERO, |release| release.min_hold)
     }
 
     /// Returns the workload without a minimum hold.
     #[must_use]
-    pub(crate) fn without_hold(mut self) -> Workload {
+    pub(crate) fn without_min_hold(mut self) -> Workload {
         if let Workload::Update { release, .. } | Workload::Cron { release, .. } = &mut self {
-            release.hold = Duration::ZERO;
+            release.min_hold = Duration::ZERO;
         }
         self
     }
 
     /// Whether a client releases the lock before its write is confirmed.
     pub fn releases_early(self) -> bool {
-        self.release().is_some_and(|release| release.unlock == Unlock::Early)
+        self.release_policy().is_some_and(|release| release.timing == ReleaseTiming::AfterWriteSent)
     }
 
     /// Whether each client gets the lock once at the most, and has no write left when it is done.
-    pub(super) fn is_single_turn(self) -> bool {
+    pub(super) fn is_single_tenure(self) -> bool {
         matches!(self, Workload::Update { retries: false, .. }) && !self.releases_early()
     }
 }
 
 /// The state of the workload in one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Task {
+pub enum TaskState {
     Update(update::Updater),
     /// The period of its latest attempt.
     Cron(Option<Period>),
@@ -155,117 +155,117 @@ pub enum Task {
 }
 
 /// What a client does when it has nothing left at the lock service.
-pub enum AfterRelease {
+pub enum PostReleaseAction {
     AwaitPeriod,
-    StartOver,
+    Retry,
     Finish,
 }
 
-impl Task {
-    pub fn new(workload: Workload) -> Task {
+impl TaskState {
+    pub fn new(workload: Workload) -> TaskState {
         match workload {
-            Workload::Update { retries, .. } => Task::Update(update::Updater::new(retries)),
-            Workload::Cron { .. } => Task::Cron(None),
-            Workload::Leader { retries } => Task::Leader(leader::Candidate::new(retries)),
+            Workload::Update { retries, .. } => TaskState::Update(update::Updater::new(retries)),
+            Workload::Cron { .. } => TaskState::Cron(None),
+            Workload::Leader { retries } => TaskState::Leader(leader::Candidate::new(retries)),
         }
     }
 
     /// The period of the client's latest attempt at a scheduled job.
     pub fn period(self) -> Option<Period> {
         match self {
-            Task::Cron(period) => period,
-            Task::Update(_) | Task::Leader(_) => None,
+            TaskState::Cron(period) => period,
+            TaskState::Update(_) | TaskState::Leader(_) => None,
         }
     }
 
     /// The storage has taken a write or refused it. `None`: the client cannot tell.
-    pub fn note_answer(&mut self, accepted: Option<bool>) {
+    pub fn on_write_reply(&mut self, accepted: Option<bool>) {
         match self {
-            Task::Update(updater) => updater.has_failed |= accepted != Some(true),
-            Task::Cron(_) => {}
-            Task::Leader(candidate) => candidate.count_write(accepted == Some(true)),
+            TaskState::Update(updater) => updater.has_failed |= accepted != Some(true),
+            TaskState::Cron(_) => {}
+            TaskState::Leader(candidate) => candidate.count_write(accepted == Some(true)),
         }
     }
 
     /// The client gives up its present attempt.
-    pub fn note_failure(&mut self) {
+    pub fn on_failure(&mut self) {
         match self {
-            Task::Update(updater) => updater.has_failed = true,
-            Task::Cron(_) => {}
-            Task::Leader(candidate) => candidate.has_failed = true,
+            TaskState::Update(updater) => updater.has_failed = true,
+            TaskState::Cron(_) => {}
+            TaskState::Leader(candidate) => candidate.has_failed = true,
         }
     }
 
     /// A fault has begun or ended, so a leader has to show again that it is at work.
-    pub fn note_fault(&mut self) {
-        if let Task::Leader(candidate) = self {
+    pub fn on_fault(&mut self) {
+        if let TaskState::Leader(candidate) = self {
             candidate.count_write(false);
         }
     }
 
     /// Whether a waiter that has lost its session queues again.
-    pub fn queues_again(self) -> bool {
+    pub fn should_requeue(self) -> bool {
         match self {
-            Task::Update(updater) => updater.can_restart(),
-            Task::Cron(_) => false,
-            Task::Leader(_) => true,
+            TaskState::Update(updater) => updater.can_retry(),
+            TaskState::Cron(_) => false,
+            TaskState::Leader(_) => true,
         }
     }
 
     /// Decides what follows an attempt, in which the client has had the lock or not.
-    pub fn end_attempt(&mut self, had_lock: bool) -> AfterRelease {
+    pub fn end_attempt(&mut self, had_lock: bool) -> PostReleaseAction {
         let starts_over = match self {
-            Task::Update(updater) => updater.end_attempt(),
-            Task::Cron(_) => return AfterRelease::AwaitPeriod,
-            Task::Leader(candidate) => candidate.end_attempt(had_lock),
+            TaskState::Update(updater) => updater.end_attempt(),
+            TaskState::Cron(_) => return PostReleaseAction::AwaitPeriod,
+            TaskState::Leader(candidate) => candidate.end_attempt(had_lock),
         };
-        if starts_over { AfterRelease::StartOver } else { AfterRelease::Finish }
+        if starts_over { PostReleaseAction::Retry } else { PostReleaseAction::Finish }
     }
 
     /// Whether it leads, and has written often enough since the last fault. Since then, its lock
     /// has to be renewed, or to be fresh.
-    pub fn has_proved_itself(self, is_renewed: bool, is_fresh: bool) -> bool {
-        matches!(self, Task::Leader(candidate) if candidate.has_proved_itself(is_renewed, is_fresh))
+    pub fn is_stable_leader(self, is_renewed: bool, is_fresh: bool) -> bool {
+        matches!(self, TaskState::Leader(candidate) if candidate.is_stable_leader(is_renewed, is_fresh))
     }
 }
 
 /// The state of the workload in a whole run.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub enum Progress {
+pub enum WorkloadProgress {
     Update,
     Cron(Schedule),
     Leader,
 }
 
-impl Progress {
-    pub fn new(workload: Workload) -> Progress {
+impl WorkloadProgress {
+    pub fn new(workload: Workload) -> WorkloadProgress {
         match workload {
-            Workload::Update { .. } => Progress::Update,
-            Workload::Cron { .. } => Progress::Cron(Schedule::default()),
-            Workload::Leader { .. } => Progress::Leader,
+            Workload::Update { .. } => WorkloadProgress::Update,
+            Workload::Cron { .. } => WorkloadProgress::Cron(Schedule::default()),
+            Workload::Leader { .. } => WorkloadProgress::Leader,
         }
     }
 
     /// The periods of a scheduled job.
     pub fn schedule(&self) -> Option<&Schedule> {
-        if let Progress::Cron(schedule) = self { Some(schedule) } else { None }
+        if let WorkloadProgress::Cron(schedule) = self { Some(schedule) } else { None }
     }
 
     /// Whether the run has shown all that it can.
-    pub fn is_over(&self, run: &impl Situation) -> bool {
+    pub fn is_finished(&self, run: &impl RunStatus) -> bool {
         match self {
-            Progress::Update => update::is_over(run),
-            Progress::Cron(schedule) => schedule.is_over(),
-            Progress::Leader => leader::is_over(run),
+            WorkloadProgress::Update => update::is_finished(run),
+            WorkloadProgress::Cron(schedule) => schedule.is_finished(),
+            WorkloadProgress::Leader => leader::is_finished(run),
         }
     }
 
     /// Why the run ends, if it ends now.
-    pub fn ending(&self, run: &impl Situation) -> Ending {
+    pub fn ending(&self, run: &impl RunStatus) -> RunEndReason {
         match self {
-            Progress::Update => update::ending(run),
-            Progress::Cron(schedule) => schedule.ending(run),
-            Progress::Leader => leader::ending(run),
+            WorkloadProgress::Update => update::ending(run),
+            WorkloadProgress::Cron(schedule) => schedule.ending(run),
+            WorkloadProgress::Leader => leader::ending(run),
         }
     }
 }

@@ -1,54 +1,55 @@
 //! Leaves out hours of futile tries, so that a lease of a day takes few steps.
 
 use super::World;
-use crate::context::AFTERMATH;
+use crate::context::MIN_RECOVERY_WINDOW;
 use crate::event::{EventKind, Observer};
-use crate::event_queue::{Scheduled, Timer};
+use crate::event_queue::{ScheduledEvent, Timer};
 use crate::node::{ClientId, Node};
 use crate::time::{Duration, Time};
 
 /// How long tries are simulated at each end of a stretch that is left out.
-const MARGIN: Duration = Duration::from_secs(30);
+const SKIP_MARGIN: Duration = Duration::from_secs(30);
 
 impl World {
     /// Lets a client ask for the lock, or moves its try to shortly before anything can change.
     pub(super) fn poll(&mut self, id: ClientId, observer: &mut dyn Observer) {
-        let futile = self.futile_until(id);
+        let futile = self.skip_polling_until(id);
         self.with_client(id, observer, |client, context| match futile {
             Some(until) => {
-                context.emit(Node::Client(id), EventKind::KeepsAsking { until });
-                context.set_timer(id, until, Timer::Ask);
+                context.emit(Node::Client(id), EventKind::PollingSkipped { until });
+                context.set_timer(id, until, Timer::Acquire);
             }
-            None => client.wake_for(Timer::Ask, context),
+            None => client.on_timer(Timer::Acquire, context),
         });
     }
 
     /// Whether a waiter can find a key over before the others do.
     fn has_skewed_clocks(&self) -> bool {
-        self.profile().goes_by_client_clocks() && self.clients.iter().any(|it| it.has_set_clock())
+        self.profile().uses_client_clocks() && self.clients.iter().any(|it| it.was_clock_adjusted())
     }
 
-    fn futile_until(&self, id: ClientId) -> Option<Time> {
-        let polls = |id: ClientId| self.clients[id.index()].polls();
-        let since = self.setup().clients[id].start.max(self.faults.last.unwrap_or_default());
-        if self.now < since + MARGIN
+    fn skip_polling_until(&self, id: ClientId) -> Option<Time> {
+        let polls = |id: ClientId| self.clients[id.index()].is_polling();
+        let since =
+            self.setup().clients[id].start.max(self.faults.last_activity.unwrap_or_default());
+        if self.now < since + SKIP_MARGIN
             || !polls(id)
             || self.has_skewed_clocks()
             || polls(self.service.holder()?)
         {
             return None;
         }
-        let change = self.event_queue.time_of(|what| match *what {
-            Scheduled::ClientTimer(client, _) => !polls(client),
-            Scheduled::Arrives(envelope) => ![envelope.from, envelope.to]
+        let change = self.event_queue.first_time_of(|what| match *what {
+            ScheduledEvent::ClientTimer(client, _) => !polls(client),
+            ScheduledEvent::MessageArrives(envelope) => ![envelope.from, envelope.to]
                 .into_iter()
                 .any(|end| matches!(end, Node::Client(it) if polls(it))),
-            Scheduled::FaultBegins(_)
-            | Scheduled::FaultEnds(..)
-            | Scheduled::LeaseCheck(..)
-            | Scheduled::LockDelayCheck
-            | Scheduled::PeriodBegins(_) => true,
+            ScheduledEvent::FaultBegins(_)
+            | ScheduledEvent::FaultEnds(..)
+            | ScheduledEvent::LeaseCheck(..)
+            | ScheduledEvent::LockDelayCheck
+            | ScheduledEvent::PeriodBegins(_) => true,
         })?;
-        (change > self.now + AFTERMATH).then(|| change - MARGIN)
+        (change > self.now + MIN_RECOVERY_WINDOW).then(|| change - SKIP_MARGIN)
     }
 }

@@ -1,9 +1,12 @@
 //! A run ends when nothing new can happen, and a scenario is only a short way to write a run.
 
-use locksim_model::{Duration, Ending, Fault, Outcome, OutcomeClass, Property, Start, Time, Trace};
+use locksim_model::{
+    Duration, Fault, Outcome, OutcomeClass, Property, RunEndReason, Start, Time, Trace,
+};
 use locksim_params::{Params, Scenario, ranges};
 use locksim_test_support::{
-    A, B, acquired, any_setups, at, link, linked, run, sample, seconds, sweep,
+    A, B, any_setups, at_millis, first_acquisition, query_string, run, run_query, sample, seconds,
+    sweep,
 };
 
 /// Runs that come to an end by themselves. With jitter or a pool, every further period is another
@@ -13,13 +16,14 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
         |it: &Params| it.jitter.is_zero() && !it.resolve().setup().profile().is_pooled();
     let runs =
         sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(*it.resolve().setup())));
-    runs.filter(|(_, trace)| trace.outcome.ending != Ending::CutShort)
+    runs.filter(|(_, trace)| trace.outcome.ending != RunEndReason::Truncated)
 }
 
 /// How a run ends with one more fault, which touches nothing. Jobs and leaders go on until then.
 fn with_idle_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
     let custom = *params.resolve().to_custom().params();
-    let fault = Fault::pause(A, Duration::ZERO).starting(Start::At(at.min(ranges::LATEST)));
+    let fault =
+        Fault::pause(A, Duration::ZERO).with_start(Start::At(at.min(ranges::MAX_FAULT_START)));
     let longer = Params { faults: custom.faults.with(fault)?, ..custom };
     Some((longer, Outcome::of(*longer.resolve().setup())))
 }
@@ -27,12 +31,12 @@ fn with_idle_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
 #[test]
 fn running_on_after_the_end_shows_no_new_kind_of_harm() {
     let mut wrong = Vec::new();
-    for (params, trace) in finished_runs().take(sweep::inputs(6_000)) {
+    for (params, trace) in finished_runs().take(sweep::input_count(6_000)) {
         let later = trace.end + trace.end.since(Time::ZERO) * 2 + seconds(100);
         let Some((longer, after)) = with_idle_fault(&params, later) else { continue };
         let harms = Property::ALL.iter().filter(|it| it.severity() < OutcomeClass::Incomplete);
-        let new = harms.filter(|it| it.is_in(&after) && !it.is_in(&trace.outcome));
-        wrong.extend(new.map(|harm| format!("{harm:?} {}", link(&longer))));
+        let new = harms.filter(|it| it.occurred_in(&after) && !it.occurred_in(&trace.outcome));
+        wrong.extend(new.map(|harm| format!("{harm:?} {}", query_string(&longer))));
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -40,7 +44,7 @@ fn running_on_after_the_end_shows_no_new_kind_of_harm() {
 #[test]
 fn a_fault_that_touches_nothing_does_not_change_the_class() {
     let mut wrong = Vec::new();
-    for (number, (params, trace)) in (0..).zip(finished_runs().take(sweep::inputs(6_000))) {
+    for (number, (params, trace)) in (0..).zip(finished_runs().take(sweep::input_count(6_000))) {
         let start = Time::ZERO + trace.end.since(Time::ZERO) * (number % 16) / 8;
         let Some((longer, after)) = with_idle_fault(&params, start) else { continue };
         if after.class() != trace.outcome.class() {
@@ -48,7 +52,7 @@ fn a_fault_that_touches_nothing_does_not_change_the_class() {
                 "{:?} {:?} {}",
                 trace.outcome.class(),
                 after.class(),
-                link(&longer)
+                query_string(&longer)
             ));
         }
     }
@@ -57,26 +61,27 @@ fn a_fault_that_touches_nothing_does_not_change_the_class() {
 
 #[test]
 fn a_scenario_and_the_link_of_its_custom_form_give_the_same_events() {
-    for params in
-        sample(any_setups()).filter(|it| it.scenario != Scenario::Custom).take(sweep::inputs(2_000))
+    for params in sample(any_setups())
+        .filter(|it| it.scenario != Scenario::Custom)
+        .take(sweep::input_count(2_000))
     {
-        let custom = linked(&params.resolve().to_custom().print());
-        assert!(custom.events == run(params).events, "{}", link(&params));
+        let custom = run_query(&params.resolve().to_custom().print());
+        assert!(custom.events == run(params).events, "{}", query_string(&params));
     }
 }
 
 #[test]
 fn timers_go_on_while_a_job_runs_so_one_that_outlasts_its_lock_meets_its_successor() {
-    let trace = linked("library=shedlock&every=1m&lease=5m&work=10m&scenario=normal");
-    assert_eq!(acquired(&trace, B).0, at(300_290));
-    assert_eq!(trace.outcome.ending, Ending::Complete);
+    let trace = run_query("library=shedlock&every=1m&lease=5m&work=10m&scenario=normal");
+    assert_eq!(first_acquisition(&trace, B).0, at_millis(300_290));
+    assert_eq!(trace.outcome.ending, RunEndReason::Complete);
     assert!(trace.outcome.belief_overlap > seconds(299));
 }
 
 #[test]
 fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to_rest() {
     for link in ["latency=1300", "jitter=1300", "service=consul&lease=15&interval=20"] {
-        let trace = linked(&format!("workload=leader&scenario=normal&{link}"));
+        let trace = run_query(&format!("workload=leader&scenario=normal&{link}"));
         assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{link}");
     }
 }
@@ -84,8 +89,8 @@ fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to
 #[test]
 fn a_leader_goes_on_writing_in_the_scenario_of_a_partition() {
     let scenario =
-        linked("service=zookeeper&lease=60&workload=leader&scenario=partition&pause=100");
+        run_query("service=zookeeper&lease=60&workload=leader&scenario=partition&pause=100");
     let custom = "service=zookeeper&lease=60&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";
-    assert_eq!(scenario.events, linked(custom).events);
+    assert_eq!(scenario.events, run_query(custom).events);
     assert_eq!(scenario.outcome.class(), OutcomeClass::Corrupted);
 }

@@ -1,42 +1,47 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. `worst_cases.rs` has their times.
 
 use locksim_model::OutcomeClass::{Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck};
-use locksim_model::{Ended, EventKind, GaveUp, Outcome, Policy, ServiceKind};
-use locksim_params::presets::{Pick, Picker};
+use locksim_model::{
+    AbortReason, EventKind, LockEndReason, Outcome, ServiceKind, StorageCheckKind,
+};
+use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{Params, Query};
 use locksim_test_support::{
-    A, B, Played, acquired, any_setups, at, ended, ending, fates, has, linked, sample, seconds,
-    sweep,
+    A, B, SimulatedRun, any_setups, at_millis, final_outcome, first_acquisition, has_event,
+    lock_end_time, run_query, sample, seconds, sweep, write_results,
 };
 
 use crate::support::when;
 
-fn elected(link: &str) -> Played {
-    linked(&format!("service=kubernetes&workload=leader&lease=15&{link}"))
+fn elected(link: &str) -> SimulatedRun {
+    run_query(&format!("service=kubernetes&workload=leader&lease=15&{link}"))
 }
 
-fn advisory(link: &str) -> Played {
-    linked(&format!("service=postgres&{link}"))
+fn advisory(link: &str) -> SimulatedRun {
+    run_query(&format!("service=postgres&{link}"))
 }
 
-fn scheduled(link: &str) -> Played {
-    linked(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{link}"))
+fn scheduled(link: &str) -> SimulatedRun {
+    run_query(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{link}"))
 }
 
 #[test]
 fn a_leader_of_client_go_survives_12_frozen_seconds_and_after_30_writes_for_10_more() {
-    assert_eq!(ending(&elected("pause=12")), (Some(A), Safe));
+    assert_eq!(final_outcome(&elected("pause=12")), (Some(A), Safe));
     let late = elected("pause=30");
-    let woke = when(&late, A, EventKind::Woke);
-    assert!(acquired(&late, B).0 < woke);
-    assert_eq!(when(&late, A, EventKind::GaveUp { why: GaveUp::Resigned }), woke + seconds(10));
+    let woke = when(&late, A, EventKind::Resumed);
+    assert!(first_acquisition(&late, B).0 < woke);
+    assert_eq!(
+        when(&late, A, EventKind::Aborted { reason: AbortReason::SteppedDown }),
+        woke + seconds(10)
+    );
 }
 
 #[test]
 fn a_leader_of_client_go_rides_out_an_outage_of_5_seconds_and_not_one_of_14() {
-    assert_eq!(ending(&elected("scenario=outage&pause=5")), (Some(A), Safe));
+    assert_eq!(final_outcome(&elected("scenario=outage&pause=5")), (Some(A), Safe));
     let long = elected("scenario=outage&pause=14");
-    assert_eq!(ending(&long), (Some(B), Interrupted));
+    assert_eq!(final_outcome(&long), (Some(B), Interrupted));
 }
 
 #[test]
@@ -45,7 +50,9 @@ fn a_release_that_trusts_its_cached_copy_clears_the_name_of_the_next_leader() {
         let trace = elected(&format!(
             "shutdown=release&scenario=custom&faults=pause:A:3:30,stop:A:30&{more}"
         ));
-        has(&trace, |kind| kind == EventKind::Ended { client: B, why: Ended::Deleted { by: A } })
+        has_event(&trace, |kind| {
+            kind == EventKind::LockEnded { client: B, reason: LockEndReason::Deleted { by: A } }
+        })
     };
     assert_eq!(["release=naive", "release=safe"].map(wipes), [true, false]);
 }
@@ -53,7 +60,7 @@ fn a_release_that_trusts_its_cached_copy_clears_the_name_of_the_next_leader() {
 #[test]
 fn consul_keeps_a_lock_of_15_seconds_through_a_freeze_of_20() {
     assert_eq!(
-        ending(&linked("service=consul&workload=leader&lease=15&pause=20")),
+        final_outcome(&run_query("service=consul&workload=leader&lease=15&pause=20")),
         (Some(A), Safe)
     );
 }
@@ -61,7 +68,7 @@ fn consul_keeps_a_lock_of_15_seconds_through_a_freeze_of_20() {
 #[test]
 fn a_frozen_client_keeps_its_advisory_lock_for_a_day() {
     let trace = advisory("pause=24h");
-    assert_eq!((fates(&trace), trace.outcome.class()), (vec![(A, true), (B, true)], Safe));
+    assert_eq!((write_results(&trace), trace.outcome.class()), (vec![(A, true), (B, true)], Safe));
 }
 
 #[test]
@@ -73,8 +80,8 @@ fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its
     ] {
         let trace = advisory(&format!("scenario=custom&faults={faults}"));
         assert_eq!(
-            (ended(&trace, A, Ended::Disconnected), ending(&trace)),
-            (at(free), (Some(B), Safe))
+            (lock_end_time(&trace, A, LockEndReason::Disconnected), final_outcome(&trace)),
+            (at_millis(free), (Some(B), Safe))
         );
     }
 }
@@ -86,7 +93,7 @@ fn after_the_end_of_its_session_only_a_transaction_stops_the_old_holder() {
         assert_eq!(plain.outcome.class(), Corrupted);
         let checked = advisory(&format!("{scenario}&storage=transaction"));
         assert_eq!(
-            (fates(&checked), checked.outcome.class()),
+            (write_results(&checked), checked.outcome.class()),
             (vec![(A, false), (B, true)], Protected)
         );
     }
@@ -107,9 +114,10 @@ fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() 
 
 #[test]
 fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
-    for params in sample(any_setups()).take(sweep::inputs(2_000)) {
+    for params in sample(any_setups()).take(sweep::input_count(2_000)) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
-            let run = Params { service, storage: Policy::Transaction, ..params }.resolve();
+            let run =
+                Params { service, storage: StorageCheckKind::Transaction, ..params }.resolve();
             assert_eq!(Outcome::of(*run.setup()).lost_updates, 0, "{}", run.print());
         }
     }
@@ -133,7 +141,8 @@ fn the_minimum_hold_of_shedlock_is_in_its_row_so_a_fast_clock_shortens_it_and_a_
 
 #[test]
 fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_reader() {
-    let with_service = |run: &Params, it| Picker::default().pick(run, Pick::Service(it));
+    let with_service =
+        |run: &Params, it| ChoiceTracker::default().apply(run, UserChoice::Service(it));
     for (before, service, after) in [
         ("", ServiceKind::Kubernetes, "service=kubernetes&workload=leader&lease=15&pause=30"),
         (

@@ -5,13 +5,14 @@ use locksim_model::limits::{
 };
 use locksim_model::search::Bounds;
 use locksim_model::{
-    Attempt, Clients, Duration, Ended, Event, EventKind, Fault, FaultList, GaveUp, OutageForm,
-    Outcome, OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, Skip, Start, Time,
-    Trace, WorkloadKind, World,
+    AbortReason, Attempt, Clients, Duration, Event, EventKind, Fault, FaultList, LockEndReason,
+    OutageMode, Outcome, OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, SkipReason,
+    Start, Time, Trace, WorkloadKind, World,
 };
-use locksim_params::{Details, Keyword, Params, Query, Resolved, Starts};
+use locksim_params::{AnalysisOptions, Keyword, Params, Query, Resolved, StartTimes};
 use locksim_test_support::{
-    A, B, Played, acquired, any_setups, millis, resolved, run, sample, seconds, start_search, sweep,
+    A, B, SimulatedRun, any_setups, first_acquisition, millis, resolve_query, run, sample, seconds,
+    start_search, sweep,
 };
 use proptest::prelude::any;
 
@@ -30,33 +31,39 @@ fn locks() -> impl Iterator<Item = Resolved> {
         "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
-    sample(any_setups()).take(sweep::inputs(400)).map(|it| it.resolve()).chain(rare.map(resolved))
+    sample(any_setups())
+        .take(sweep::input_count(400))
+        .map(|it| it.resolve())
+        .chain(rare.map(resolve_query))
 }
 
 pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     // The limits are about one turn with the lock, up to the end of its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
-            && (matches!(it.kind, EventKind::Lingers { .. }) || it.attempt > Some(Attempt::FIRST))
+            && (matches!(it.kind, EventKind::ReleaseDeferred { .. })
+                || it.attempt > Some(Attempt::FIRST))
     };
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
-        EventKind::Ended { client, why } => client == A && why != Ended::Released,
+        EventKind::LockEnded { client, reason } => client == A && reason != LockEndReason::Released,
         // A candidate that freezes after its read has no lock to lose.
-        EventKind::Refused { .. } | EventKind::Skipped { why: Skip::Refused, .. }
+        EventKind::AcquireFailed { .. }
+        | EventKind::JobSkipped { reason: SkipReason::LockDenied, .. }
             if trace.setup.profile().is_timed_by_waiters() =>
         {
             false
         }
         // From then on, a waiter with the right timing takes over.
-        EventKind::PromiseOver => {
+        EventKind::LocalLeaseExpired => {
             event.client() == Some(A) && trace.setup.profile().is_timed_by_waiters()
         }
-        EventKind::GaveUp { .. }
-        | EventKind::LearnedLoss { .. }
-        | EventKind::Refused { .. }
-        | EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. } => {
-            event.client() == Some(A)
-        }
+        EventKind::Aborted { .. }
+        | EventKind::LossDetected { .. }
+        | EventKind::AcquireFailed { .. }
+        | EventKind::JobSkipped {
+            reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+            ..
+        } => event.client() == Some(A),
         _ => false,
     })
 }
@@ -66,21 +73,22 @@ fn with_fault(
     lock: &Resolved,
     fault: Fault,
     runs: usize,
-) -> impl Iterator<Item = (Time, Played)> + use<> {
+) -> impl Iterator<Item = (Time, SimulatedRun)> + use<> {
     let setup = lock.setup();
     let term = if setup.workload.kind() == WorkloadKind::Leader {
         setup.profile().finite_lease()
     } else {
         Duration::ZERO
     };
-    let busy = setup.clients[A].work + term + setup.longest_trip() * 6;
+    let busy = setup.clients[A].work + term + setup.max_latency() * 6;
     let lock = Params { clients: 2, ..*lock.to_custom().params() };
     sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
         move |(seed, offset, into)| {
             let at = Time::from_micros(into + 1) + millis(offset);
-            let starts =
-                Starts::default().with(A, millis(offset)).with(B, millis(offset + 1) + lock.jitter);
-            let faults = [fault.starting(Start::At(at))].into();
+            let starts = StartTimes::default()
+                .with(A, millis(offset))
+                .with(B, millis(offset + 1) + lock.jitter);
+            let faults = [fault.with_start(Start::At(at))].into();
             (at, run(Params { seed, starts, faults, ..lock }))
         },
     )
@@ -101,8 +109,8 @@ fn assert_survives_freeze(lock: &Resolved, length: Duration, runs: usize) {
     }
 }
 
-fn assert_survives_outage(lock: &Resolved, form: OutageForm, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(lock, form.lasting(length), runs) {
+fn assert_survives_outage(lock: &Resolved, form: OutageMode, length: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(lock, form.to_fault(length), runs) {
         let own = |is: fn(EventKind) -> bool| {
             trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
         };
@@ -115,7 +123,11 @@ fn assert_survives_outage(lock: &Resolved, form: OutageForm, length: Duration, r
 
 fn assert_takes_over(lock: &Resolved, longest: Duration, runs: usize) {
     for (at, trace) in with_fault(&lock.edit(|it| it.tries = None), Fault::crash(A), runs) {
-        assert!(acquired(&trace, B).0 <= at + longest, "{longest} {}", trace.resolved.print());
+        assert!(
+            first_acquisition(&trace, B).0 <= at + longest,
+            "{longest} {}",
+            trace.resolved.print()
+        );
     }
 }
 
@@ -132,11 +144,11 @@ fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
 #[test]
 fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
     let (mut tried, mut costly) = (0, Vec::new());
-    for lock in search_bases().take(sweep::inputs(150)) {
+    for lock in search_bases().take(sweep::input_count(150)) {
         let Ok(length) = Limits::of(lock.setup()).pause.duration else { continue };
         let gap = millis(1) + lock.setup().jitter;
         for second in [B, A] {
-            let starts = Starts::default().with(B, Duration::ZERO).with(second, gap);
+            let starts = StartTimes::default().with(B, Duration::ZERO).with(second, gap);
             let params =
                 Params { clients: 2, starts, faults: FaultList::default(), ..*lock.params() };
             // A key ends at a whole millisecond. The limits leave out that a waiter, which polls at random
@@ -144,29 +156,29 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
             let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
             let length = length.saturating_sub(millis(polls.into()));
             let mut world = World::new(run(params).setup);
-            while let Some(at) = world.next_at() {
-                let freeze = Fault::pause(A, length).starting(Start::At(at));
+            while let Some(at) = world.next_event_time() {
+                let freeze = Fault::pause(A, length).with_start(Start::At(at));
                 let mut trace = run(Params { faults: [freeze].into(), ..params });
                 // A waiter that is turned away has no lock to lose.
                 let is_refusal = |kind| {
                     matches!(
                         kind,
-                        EventKind::Refused { .. }
-                            | EventKind::Skipped { .. }
-                            | EventKind::GaveUp { why: GaveUp::OutOfTries }
+                        EventKind::AcquireFailed { .. }
+                            | EventKind::JobSkipped { .. }
+                            | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
                     )
                 };
-                let first = trace.events.iter().find(|it| it.kind == EventKind::Asked);
+                let first = trace.events.iter().find(|it| it.kind == EventKind::LockRequested);
                 let waits = first.and_then(Event::client) == Some(B);
                 trace.trace.events.retain(|event| !waits || !is_refusal(event.kind));
                 costly.extend(costs_the_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
-                while world.next_at() == Some(at) && world.step(&mut ()) {}
+                while world.next_event_time() == Some(at) && world.step(&mut ()) {}
             }
         }
     }
     assert!(costly.is_empty(), "{}", costly.join("\n"));
-    assert!(tried > sweep::hits(3_000), "only {tried} starts were tried");
+    assert!(tried > sweep::min_hits(3_000), "only {tried} starts were tried");
 }
 
 #[test]
@@ -182,7 +194,7 @@ fn no_wait_after_a_crash_is_longer_than_its_limit() {
 
 #[test]
 fn each_witness_shows_its_answer() {
-    for params in sample(any_setups()).take(sweep::inputs(600)) {
+    for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
         let (own, link) = (Limits::of(lock.setup()), lock.print());
         assert!(
@@ -204,9 +216,9 @@ fn each_witness_shows_its_answer() {
 fn the_search_finds_no_loss_that_the_limits_rule_out() {
     for lock in search_bases()
         .filter(|it| Limits::of(it.setup()).loss == DataLoss::RuledOut)
-        .take(sweep::inputs(40))
+        .take(sweep::input_count(40))
     {
-        let bounds = Bounds::new(Property::worst(lock.setup().workload.kind()));
+        let bounds = Bounds::new(Property::worst_for(lock.setup().workload.kind()));
         assert_eq!(start_search(&lock, bounds).finish().counterexample, None);
     }
 }
@@ -218,11 +230,12 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
-    let random = search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::inputs(150));
-    for lock in once_wrong.map(resolved).into_iter().chain(random) {
-        let bounds = Bounds::read("lost-update:1:pause").expect("bounds");
+    let random =
+        search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::input_count(150));
+    for lock in once_wrong.map(resolve_query).into_iter().chain(random) {
+        let bounds = Bounds::parse("lost-update:1:pause").expect("bounds");
         if let Some(found) = start_search(&lock, bounds).finish().counterexample {
-            let length = found.faults.iter().next().map(|fault| fault.length());
+            let length = found.faults.iter().next().map(|fault| fault.duration());
             assert!(
                 !Limits::of(lock.setup()).tolerates_pause(length.unwrap_or_default()),
                 "{:?}",
@@ -235,9 +248,9 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
 #[test]
 fn no_outage_within_its_limit_costs_a_holder_the_lock() {
     for lock in locks() {
-        for OutageLimit { form, limit } in Limits::of(lock.setup()).outages {
+        for OutageLimit { mode, limit } in Limits::of(lock.setup()).outages {
             if let Some(length) = tried_length(limit) {
-                assert_survives_outage(&lock, form, length, 25);
+                assert_survives_outage(&lock, mode, length, 25);
             }
         }
     }
@@ -245,13 +258,13 @@ fn no_outage_within_its_limit_costs_a_holder_the_lock() {
 
 #[test]
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
-    for service in sweep::listed(ServiceKind::WORDS) {
+    for service in sweep::subsample(ServiceKind::KEYWORDS) {
         for workload in ["update", "cron"] {
             let link = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
-            let lock = resolved(&link);
+            let lock = resolve_query(&link);
             let limits = Limits::of(lock.setup());
             assert_survives_freeze(&lock, tried_length(limits.pause).expect(&link), 1_000);
-            for form in [OutageForm::Hang, OutageForm::Refuse] {
+            for form in [OutageMode::Hang, OutageMode::Refuse] {
                 assert_survives_outage(
                     &lock,
                     form,
@@ -260,7 +273,7 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job(
                 );
             }
             if let Some(length) = tried_length(limits.worst_outage().limit) {
-                assert_survives_outage(&lock, OutageForm::Forget, length, 1_000);
+                assert_survives_outage(&lock, OutageMode::LoseState, length, 1_000);
             }
             assert_takes_over(&lock, limits.failover.duration.expect(&link), 1_000);
         }
@@ -283,7 +296,7 @@ fn limits_that_would_take_millions_of_renewals_are_not_known() {
 
 #[test]
 fn the_pause_tolerance_holds_when_messages_are_slower_than_a_url_allows() {
-    let lock = resolved("lease=120&work=60&latency=5000&jitter=4000");
+    let lock = resolve_query("lease=120&work=60&latency=5000&jitter=4000");
     let limit = pause_tolerance(lock.setup());
     let tolerance = limit.duration.expect("the lease is long enough for this network");
     assert!(!tolerance.is_zero());
@@ -322,7 +335,7 @@ fn a_limit_ignores_the_faults_the_starts_and_a_missing_second_client() {
 #[test]
 fn a_client_that_does_not_renew_is_not_aborted_by_the_renewal_loop_of_another() {
     // In this scenario only A renews, so the limit is that of the other clients.
-    let a_renews = resolved("library=redsync&scenario=partition&lease=5&work=3");
-    let nobody_renews = resolved("library=redsync&scenario=normal&lease=5&work=3");
+    let a_renews = resolve_query("library=redsync&scenario=partition&lease=5&work=3");
+    let nobody_renews = resolve_query("library=redsync&scenario=normal&lease=5&work=3");
     assert_eq!(pause_tolerance(a_renews.setup()), pause_tolerance(nobody_renews.setup()));
 }

@@ -3,15 +3,15 @@
 use locksim_model::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
 };
-use locksim_model::{Ended, Ending, EventKind, Fault, Start};
+use locksim_model::{EventKind, Fault, LockEndReason, RunEndReason, Start};
 use locksim_params::{Keyword, Query};
 use locksim_test_support::{
-    A, B, PROMPT, Played, acquired, at, has, link, linked, run, sample, seconds, sweep,
-    workload_setups,
+    A, B, FAST_EXPIRY_SERVICES, SimulatedRun, at_millis, first_acquisition, has_event,
+    query_string, run, run_query, sample, seconds, sweep, workload_setups,
 };
 
-fn job(link: &str) -> Played {
-    linked(&format!("service=redis&workload=cron&{link}"))
+fn job(link: &str) -> SimulatedRun {
+    run_query(&format!("service=redis&workload=cron&{link}"))
 }
 
 #[test]
@@ -42,20 +42,20 @@ fn nothing_runs_for_a_day_after_a_job_with_a_lease_of_a_day_was_killed() {
 
 #[test]
 fn a_watchdog_that_renews_for_a_hung_job_keeps_the_lock_for_ever() {
-    let trace = linked("service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2");
+    let trace = run_query("service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2");
     assert_eq!((trace.outcome.class(), &trace.outcome.waiting[..]), (Stuck, &[B][..]));
 }
 
 #[test]
 fn a_lock_without_expiry_is_stuck_after_a_crash() {
-    let trace = linked("service=redis&lease=none&scenario=crash");
+    let trace = run_query("service=redis&lease=none&scenario=crash");
     assert_eq!(trace.outcome.class(), Stuck);
 }
 
 #[test]
 fn a_leader_quits_in_an_outage_that_is_longer_than_its_deadline() {
     let with = |deadline| {
-        linked(&format!(
+        run_query(&format!(
             "workload=leader&lease=30&interval=10&deadline={deadline}&scenario=custom&faults=outage:service:8:7"
         ))
     };
@@ -67,27 +67,30 @@ fn a_leader_quits_in_an_outage_that_is_longer_than_its_deadline() {
 
 #[test]
 fn an_unlock_inside_the_transaction_loses_an_update_though_no_lease_runs_out() {
-    let trace = linked("lease=30&unlock=early&scenario=custom&faults=delay:A-storage:write:1");
+    let trace = run_query("lease=30&unlock=early&scenario=custom&faults=delay:A-storage:write:1");
     assert_eq!(trace.outcome.class(), Corrupted);
-    assert!(!has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Expired, .. })));
-    let mended = linked("lease=30&scenario=custom&faults=delay:A-storage:write:1");
+    assert!(!has_event(&trace, |kind| matches!(
+        kind,
+        EventKind::LockEnded { reason: LockEndReason::Expired, .. }
+    )));
+    let mended = run_query("lease=30&scenario=custom&faults=delay:A-storage:write:1");
     assert_eq!(mended.outcome.class(), Safe);
 }
 
 #[test]
 fn a_holder_whose_session_is_killed_works_on_beside_the_next_one() {
-    let outcome = linked("work=20&lease=60&scenario=custom&faults=revoke:A:5").trace.outcome;
+    let outcome = run_query("work=20&lease=60&scenario=custom&faults=revoke:A:5").trace.outcome;
     assert!(outcome.belief_overlap > seconds(14) && outcome.class() == Corrupted);
 }
 
 #[test]
 fn an_ordinary_takeover_is_safe_and_a_release_at_shutdown_makes_it_quick() {
-    for service in PROMPT.iter().map(|it| it.word()) {
-        let with = |rest| linked(&format!("service={service}&workload=leader&scenario={rest}"));
+    for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
+        let with = |rest| run_query(&format!("service={service}&workload=leader&scenario={rest}"));
         for (rest, is_quick) in [("crash", false), ("stop", true), ("stop&shutdown=keep", false)] {
             let trace = with(rest);
             assert_eq!(
-                (trace.outcome.class(), trace.outcome.idle < seconds(1)),
+                (trace.outcome.class(), trace.outcome.downtime < seconds(1)),
                 (Safe, is_quick),
                 "{service} {rest}"
             );
@@ -98,8 +101,12 @@ fn an_ordinary_takeover_is_safe_and_a_release_at_shutdown_makes_it_quick() {
 #[test]
 fn a_wait_of_a_day_comes_to_its_end() {
     for service in ["etcd", "redis", "redlock"] {
-        let trace = linked(&format!("service={service}&lease=24h&scenario=crash"));
-        assert!((at(86_400_000)..at(86_401_000)).contains(&acquired(&trace, B).0), "{service}");
+        let trace = run_query(&format!("service={service}&lease=24h&scenario=crash"));
+        assert!(
+            (at_millis(86_400_000)..at_millis(86_401_000))
+                .contains(&first_acquisition(&trace, B).0),
+            "{service}"
+        );
     }
 }
 
@@ -109,7 +116,7 @@ fn a_run_that_is_cut_short_says_so_and_is_not_stuck() {
         "service=redis&renew=on&work=48h&scenario=normal",
         "workload=cron&every=1&scenario=custom&faults=crash:B:48h",
     ] {
-        let trace = linked(link);
+        let trace = run_query(link);
         assert_eq!(trace.outcome.class(), Incomplete, "{link}");
     }
 }
@@ -117,17 +124,17 @@ fn a_run_that_is_cut_short_says_so_and_is_not_stuck() {
 #[test]
 fn nothing_more_gets_done_if_a_deadlocked_run_is_made_to_go_on() {
     let stuck =
-        sample(workload_setups()).map(run).filter(|it| it.outcome.ending == Ending::Deadlock);
-    for trace in stuck.take(sweep::inputs(150)) {
+        sample(workload_setups()).map(run).filter(|it| it.outcome.ending == RunEndReason::Deadlock);
+    for trace in stuck.take(sweep::input_count(150)) {
         // A fault without any effect keeps the run going until its time.
-        let idle = Fault::pause(A, seconds(0)).starting(Start::At(trace.end + seconds(200)));
+        let idle = Fault::pause(A, seconds(0)).with_start(Start::At(trace.end + seconds(200)));
         let mut longer = *trace.resolved.to_custom().params();
         longer.faults = longer.faults.with(idle).expect("there is room");
         assert_eq!(
             run(longer).outcome.accepted,
             trace.outcome.accepted,
             "{}",
-            link(trace.params())
+            query_string(trace.params())
         );
     }
 }

@@ -2,15 +2,17 @@
 //! promises, and tokens rise.
 
 use locksim_model::{
-    Duration, EventKind, Extent, Fault, FaultKind, GaveUp, ReleaseMode, RenewMode, ServiceKind,
-    SpanKind, Target, Token, Trace,
+    AbortReason, Duration, EventKind, Extent, Fault, FaultKind, ReleaseMode, RenewMode,
+    ServiceKind, SpanKind, Target, Token, Trace,
 };
-use locksim_params::{ClockSetting, Params, ServiceOption};
-use locksim_test_support::{custom_setups, overlap, setups, spans_of, with_tokens};
+use locksim_params::{ClockAdjustment, Params, ServiceOption};
+use locksim_test_support::{
+    custom_setups, find_overlap, services_with_tokens, spans_of, update_setups,
+};
 use proptest::prelude::*;
 
 fn any_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]
+    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]
 }
 
 /// Whether clients change a key that may be somebody else's by now.
@@ -26,11 +28,12 @@ fn is_careless(params: &Params) -> bool {
 /// the sessions and monotonic clocks measure them, only slewing can shorten a lease.
 fn service_can_fail(params: &Params) -> bool {
     let careless = is_careless(params);
-    let is_jump = |fault: &Fault| fault.kind == FaultKind::Jump && fault.target.server().is_some();
+    let is_jump =
+        |fault: &Fault| fault.kind == FaultKind::ClockJump && fault.target.server().is_some();
     let forgets =
-        |kind| matches!(kind, FaultKind::Restart | FaultKind::Split | FaultKind::Failover);
-    let slewed =
-        params.clock == ClockSetting::Slew && params.resolve().setup().faults.iter().any(is_jump);
+        |kind| matches!(kind, FaultKind::Restart | FaultKind::SplitBrain | FaultKind::Failover);
+    let slewed = params.clock == ClockAdjustment::Slew
+        && params.resolve().setup().faults.iter().any(is_jump);
     let forgetful =
         params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind) || is_jump(fault));
     let is_set = params
@@ -39,12 +42,12 @@ fn service_can_fail(params: &Params) -> bool {
         .faults
         .iter()
         .any(|it| matches!((it.target, it.extent), (Target::Client(_), Extent::By(_))));
-    let trusts_clients = params.resolve().setup().profile().goes_by_client_clocks()
+    let trusts_clients = params.resolve().setup().profile().uses_client_clocks()
         || params.resolve().setup().profile().is_timed_by_waiters()
-            && params.clock == ClockSetting::Slew;
+            && params.clock == ClockAdjustment::Slew;
     slewed
         || careless
-        || !with_tokens().contains(&params.service) && forgetful
+        || !services_with_tokens().contains(&params.service) && forgetful
         || trusts_clients && is_set
 }
 
@@ -52,10 +55,10 @@ fn service_can_fail(params: &Params) -> bool {
 fn only_slews(params: &Params) -> bool {
     let careless = is_careless(params);
     let forgets = |kind: FaultKind| {
-        let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
+        let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
         is_replaced || matches!(kind, FaultKind::Restart)
     };
-    params.clock == ClockSetting::Slew
+    params.clock == ClockAdjustment::Slew
         && !careless
         && !params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind))
 }
@@ -63,7 +66,7 @@ fn only_slews(params: &Params) -> bool {
 /// The same run, but a client that would never reach the primary again does after 20 s.
 fn with_healing_cuts(params: Params) -> Params {
     let healed = |fault: Fault| match (fault.kind, fault.extent) {
-        (FaultKind::Partition | FaultKind::Split, Extent::Forever) => {
+        (FaultKind::Partition | FaultKind::SplitBrain, Extent::Forever) => {
             Fault { extent: Extent::For(locksim_test_support::seconds(20)), ..fault }
         }
         _ => fault,
@@ -79,7 +82,7 @@ proptest! {
         params in any_setups(),
     ) {
         let trace = Trace::of(*params.resolve().setup());
-        let promises = overlap(&spans_of(&trace, SpanKind::Promise));
+        let promises = find_overlap(&spans_of(&trace, SpanKind::LocalLease));
         prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), promises.is_none());
         if !service_can_fail(&params) {
             prop_assert_eq!(promises, None);
@@ -93,7 +96,7 @@ proptest! {
             // For each lease that is granted or renewed: what the clock gains meanwhile, and 1 ms
             // for its resolution.
             let renewals = trace.events.iter().filter(|event| {
-                matches!(event.kind, EventKind::Acquired { .. } | EventKind::Extended { .. })
+                matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             });
             let each = params.slew.gain(params.resolve().setup().granted_lease()) + Duration::from_millis(1);
             let most = each * renewals.count() as u64;
@@ -104,7 +107,7 @@ proptest! {
     #[test]
     fn the_service_never_gives_the_lock_to_two_clients_at_once(params in any_setups()) {
         let trace = Trace::of(*params.resolve().setup());
-        prop_assert_eq!(overlap(&spans_of(&trace, SpanKind::Truth)), None);
+        prop_assert_eq!(find_overlap(&spans_of(&trace, SpanKind::Ownership)), None);
     }
 
     #[test]
@@ -113,8 +116,8 @@ proptest! {
             return Ok(());
         }
         let trace = Trace::of(*params.resolve().setup());
-        let truths = spans_of(&trace, SpanKind::Truth);
-        for promise in spans_of(&trace, SpanKind::Promise) {
+        let truths = spans_of(&trace, SpanKind::Ownership);
+        for promise in spans_of(&trace, SpanKind::LocalLease) {
             let kept = truths.iter().any(|truth| {
                 truth.client == promise.client
                     && truth.from <= promise.from
@@ -136,7 +139,7 @@ proptest! {
             })
             .collect();
                 let forgets = |kind| {
-            let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::Split);
+            let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
             is_replaced || matches!(kind, FaultKind::Restart)
         };
         let forgets = params.service == ServiceKind::Redis
@@ -153,7 +156,7 @@ proptest! {
 
     #[test]
     fn once_cuts_are_over_every_waiter_gets_the_lock_or_hears_why_not(
-        params in custom_setups(with_tokens()).prop_map(with_healing_cuts),
+        params in custom_setups(services_with_tokens()).prop_map(with_healing_cuts),
     ) {
         let trace = Trace::of(*params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
@@ -173,20 +176,20 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_gave_up_waiting_had_lost_its_session(params in custom_setups(with_tokens())) {
+    fn a_client_that_gave_up_waiting_had_lost_its_session(params in custom_setups(services_with_tokens())) {
         let trace = Trace::of(*params.resolve().setup());
         for (index, event) in trace.events.iter().enumerate() {
-            let why = GaveUp::SessionEnded;
-            if event.kind != (EventKind::GaveUp { why }) {
+            let reason = AbortReason::SessionEnded;
+            if event.kind != (EventKind::Aborted { reason }) {
                 continue;
             }
             let me = event.client();
             let lost = trace.events[..index].iter().any(|event| match event.kind {
-                EventKind::WaiterGone { client, .. } | EventKind::Ended { client, .. } => {
+                EventKind::WaiterRemoved { client, .. } | EventKind::LockEnded { client, .. } => {
                     Some(client) == me
                 }
                 // Or it could not reach the service, and took the session for lost by itself.
-                EventKind::CutOff { .. } | EventKind::Delayed { .. } | EventKind::Paused { .. } => {
+                EventKind::Partitioned { .. } | EventKind::MessageDelayed { .. } | EventKind::Paused { .. } => {
                     event.client() == me
                 }
                 EventKind::LeaderLost => true,

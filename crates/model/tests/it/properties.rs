@@ -1,18 +1,19 @@
 //! What is true of every run, over random setups.
 
 use locksim_model::{
-    ClientId, Direction, Ending, Event, EventKind, Fault, GaveUp, Judge, LeaseClock, Observer as _,
-    Outcome, OutcomeClass, ServiceKind, SpanKind, Start, Time, Version, World,
+    AbortReason, ClientId, ClockDirection, Event, EventKind, Fault, LeaseClock, Observer as _,
+    Outcome, OutcomeClass, OutcomeTracker, RunEndReason, ServiceKind, SpanKind, Start, Time,
+    Version, World,
 };
 use locksim_params::Params;
-use locksim_test_support::{Played, custom_setups, run, seconds, setups};
+use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, update_setups};
 use proptest::prelude::*;
 
 /// Lets a world run to its end.
 fn finish(mut world: World) -> (Vec<Event>, Time, Vec<ClientId>) {
     let mut events = Vec::new();
     while world.step(&mut events) {}
-    (events, world.now(), world.end().waiting)
+    (events, world.now(), world.run_end().waiting)
 }
 
 /// The state of a client. It can act only while it is awake.
@@ -28,21 +29,21 @@ enum Still {
 fn is_done_to_it(kind: EventKind) -> bool {
     matches!(
         kind,
-        EventKind::PromiseOver
-            | EventKind::CutOff { .. }
-            | EventKind::Reconnected { .. }
-            | EventKind::Delayed { .. }
-            | EventKind::ClockSet { .. }
+        EventKind::LocalLeaseExpired
+            | EventKind::Partitioned { .. }
+            | EventKind::PartitionHealed { .. }
+            | EventKind::MessageDelayed { .. }
+            | EventKind::ClientClockChanged { .. }
     )
 }
 
 /// Any setup, as often with faults of its own as with those of a scenario.
 fn any_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
+    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
 /// A time by which every fault of a run is over.
-fn end_of_faults(trace: &Played) -> Time {
+fn end_of_faults(trace: &SimulatedRun) -> Time {
     let begun = |fault: &Fault| match fault.start {
         Start::At(at) => Some(at),
         // An anchor is reached at an event of its client. The fault begins `offset` later.
@@ -51,7 +52,7 @@ fn end_of_faults(trace: &Played) -> Time {
             own.map(|event| event.at + offset).max()
         }
     };
-    let ended = |fault: &Fault| begun(fault).map(|at| at + fault.length());
+    let ended = |fault: &Fault| begun(fault).map(|at| at + fault.duration());
     trace.setup.faults.iter().filter_map(ended).max().unwrap_or(Time::ZERO)
 }
 
@@ -72,7 +73,7 @@ proptest! {
         let last_event = trace.events.last().map_or(Time::ZERO, |event| event.at);
         prop_assert!(last_event <= trace.end);
         let written = trace.events.iter().filter_map(|event| match event.kind {
-            EventKind::Read { .. } | EventKind::Woke => Some(event.at + trace.setup.clients[event.client()?].work),
+            EventKind::Read { .. } | EventKind::Resumed => Some(event.at + trace.setup.clients[event.client()?].work),
             _ => None,
         });
         prop_assert!(trace.end <= written.fold(end_of_faults(&trace), Time::max) + seconds(600));
@@ -93,7 +94,7 @@ proptest! {
             let own = trace.events.iter().filter(|event| event.client() == Some(client));
             own.map(|event| event.kind).any(|kind| {
                 matches!(kind, EventKind::Finished | EventKind::Crashed)
-                    || kind == EventKind::GaveUp { why: GaveUp::SessionEnded }
+                    || kind == EventKind::Aborted { reason: AbortReason::SessionEnded }
             })
         };
         let early = trace.end < Time::ZERO + locksim_test_support::seconds(600);
@@ -101,9 +102,9 @@ proptest! {
         let is_stranded = trace.setup.profile().is_pooled() && !trace.outcome.waiting.is_empty();
         if early && !is_stranded && !trace.setup.client_ids().all(over) {
             // Many clients that poll many servers reach the limit of steps first.
-            let (mut world, mut judge) = (World::new(*params.resolve().setup()), Judge::default());
+            let (mut world, mut judge) = (World::new(*params.resolve().setup()), OutcomeTracker::default());
             let steps = (0..).take_while(|_| world.step(&mut judge)).count();
-            prop_assert_eq!((trace.outcome.ending, steps), (Ending::CutShort, 400_000), "ended at {}", trace.end);
+            prop_assert_eq!((trace.outcome.ending, steps), (RunEndReason::Truncated, 400_000), "ended at {}", trace.end);
         }
         for client in &trace.outcome.waiting {
             prop_assert!(!over(*client));
@@ -112,7 +113,7 @@ proptest! {
 
     #[test]
     fn a_paused_or_dead_client_sends_nothing_and_reports_nothing(params in any_setups()) {
-        let mut states = [Still::Awake; ClientId::MOST];
+        let mut states = [Still::Awake; ClientId::MAX];
         for event in run(params).trace.events {
             let Some(client) = event.client() else {
                 continue;
@@ -121,7 +122,7 @@ proptest! {
             match (*state, event.kind) {
                 (_, kind) if is_done_to_it(kind) => {}
                 (Still::Awake, EventKind::Paused { .. }) => *state = Still::Paused,
-                (Still::Paused, EventKind::Woke) => *state = Still::Awake,
+                (Still::Paused, EventKind::Resumed) => *state = Still::Awake,
                 (Still::Awake | Still::Paused, EventKind::Crashed) => *state = Still::Dead,
                 (Still::Awake, _) => {}
                 (Still::Paused | Still::Dead, _) => {
@@ -133,7 +134,7 @@ proptest! {
 
     #[test]
     fn a_client_that_is_done_reports_nothing_more(params in any_setups()) {
-        let mut done = [false; ClientId::MOST];
+        let mut done = [false; ClientId::MAX];
         for event in run(params).trace.events {
             if let Some(client) = event.client().filter(|_| !is_done_to_it(event.kind)) {
                 prop_assert!(!done[client.index()], "{:?}", event);
@@ -154,15 +155,15 @@ proptest! {
                 .filter(|event| event.client() == Some(client))
                 .map(|event| event.kind)
                 .collect();
-            for own in own.split(|kind| *kind == EventKind::StartedOver) {
+            for own in own.split(|kind| *kind == EventKind::Retrying) {
             let steps: Vec<u8> = own
                 .iter()
                 .filter_map(|kind| match kind {
                     EventKind::Acquired { .. } => Some(1),
                     EventKind::Read { .. } => Some(2),
-                    EventKind::Checked { .. } => Some(3),
+                    EventKind::LeaseChecked { .. } => Some(3),
                     EventKind::WriteSent { .. } => Some(4),
-                    EventKind::WriteAnswered { .. } | EventKind::GaveUp { .. } => Some(5),
+                    EventKind::WriteReplyReceived { .. } | EventKind::Aborted { .. } => Some(5),
                     EventKind::Releasing => Some(6),
                     EventKind::Finished => Some(7),
                     _ => None,
@@ -177,21 +178,21 @@ proptest! {
     fn a_client_that_obeys_and_checks_writes_only_within_its_promise(params in any_setups()) {
         let careful = Params { abort_on_lease_loss: true, check: true, ..params };
         let careful = careful.try_resolve().expect("any client can be careful");
-        let mut judge = Judge::default();
-        let mut is_misled = [false; ClientId::MOST];
-        let mut paused_after_check = [false; ClientId::MOST];
-        for event in Played::of(&careful).trace.events {
+        let mut judge = OutcomeTracker::default();
+        let mut is_misled = [false; ClientId::MAX];
+        let mut paused_after_check = [false; ClientId::MAX];
+        for event in SimulatedRun::of(&careful).trace.events {
             if let Some(client) = event.client() {
                 let paused = &mut paused_after_check[client.index()];
                 match event.kind {
-                    EventKind::Checked { .. } => *paused = false,
+                    EventKind::LeaseChecked { .. } => *paused = false,
                     EventKind::Paused { .. } => *paused = true,
                     // It cannot see through a wall clock that is set back: `clocks.rs` shows that.
-                    EventKind::ClockSet { to: Direction::Back, .. } => {
+                    EventKind::ClientClockChanged { direction: ClockDirection::Backward, .. } => {
                         is_misled[client.index()] = careful.setup().profile().client_clock == LeaseClock::Wall;
                     }
                     EventKind::WriteSent { .. } if !is_misled[client.index()] => {
-                        prop_assert!(judge.may_rely(client) || *paused, "{:?}", event);
+                        prop_assert!(judge.has_local_lease(client) || *paused, "{:?}", event);
                     }
                     _ => {}
                 }
@@ -203,9 +204,9 @@ proptest! {
     #[test]
     fn a_judge_who_watches_step_by_step_comes_to_the_outcome_of_the_trace(params in any_setups()) {
         let mut world = World::new(*params.resolve().setup());
-        let mut judge = Judge::default();
+        let mut judge = OutcomeTracker::default();
         while world.step(&mut judge) {}
-        let outcome = judge.conclude(world.end());
+        let outcome = judge.finish(world.run_end());
         prop_assert_eq!(&outcome, &run(params).outcome);
         prop_assert_eq!(outcome, Outcome::of(*params.resolve().setup()));
     }
@@ -261,7 +262,7 @@ proptest! {
         let mut lines = vec![(Version::default(), 0)];
         for event in &trace.events {
             if let EventKind::WriteAccepted { write, version } = event.kind {
-                let read = lines.iter().find(|(it, _)| *it == write.base).expect("it was stored");
+                let read = lines.iter().find(|(it, _)| *it == write.base_version).expect("it was stored");
                 lines.push((version, read.1 + 1));
             }
         }

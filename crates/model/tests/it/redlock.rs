@@ -2,28 +2,30 @@
 //! rely on the lock.
 
 use locksim_model::{
-    ClientId, Duration, Ended, EventKind, Node, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
+    ClientId, Duration, EventKind, LockEndReason, Node, OutcomeClass, ServiceKind, SpanKind, Time,
+    Trace,
 };
 use locksim_params::{Params, Scenario};
 use locksim_test_support::{
-    A, B, Played, acquired, at, ending, fates, first, has, linked, millis, run, seconds,
+    A, B, SimulatedRun, at_millis, final_outcome, first_acquisition, first_event_time, has_event,
+    millis, run, run_query, seconds, write_results,
 };
 
 use crate::support::granted;
 
 /// A reaches the first `reached` of five servers. Right after it has acquired the lock, `what`
 /// happens to the last `failing` of these.
-fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> Played {
+fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> SimulatedRun {
     let cuts = (reached + 1..=5).map(|server| format!("cut:A-redis{server}:0"));
     let fails = (reached - failing + 1..=reached).map(what);
     let faults: Vec<String> = cuts.chain(fails).collect();
     // A works for as long as it may rely on the lock, so there is time enough for B to get it.
-    linked(&format!("service=redlock&scenario=custom&work=4.8&faults={}", faults.join(",")))
+    run_query(&format!("service=redlock&scenario=custom&work=4.8&faults={}", faults.join(",")))
 }
 
 /// Whether B gets the lock while A may still rely on it.
 fn lets_b_in(trace: &Trace) -> bool {
-    let (_, _, until) = acquired(trace, A);
+    let (_, _, until) = first_acquisition(trace, A);
     granted(trace, B) < until && !trace.outcome.lease_overlap.is_zero()
 }
 
@@ -56,12 +58,14 @@ fn servers_that_lose_their_memory_let_b_in_if_they_come_back_too_soon() {
 
 #[test]
 fn a_server_that_stays_away_until_every_key_is_over_is_the_remedy_for_lost_memory() {
-    let trace = linked("service=redlock&scenario=failover");
-    assert_eq!(ending(&trace), (Some(B), OutcomeClass::Corrupted));
-    let delayed = linked("service=redlock&scenario=failover&restart=delayed");
-    assert_eq!(ending(&delayed), (Some(B), OutcomeClass::Safe));
+    let trace = run_query("service=redlock&scenario=failover");
+    assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Corrupted));
+    let delayed = run_query("service=redlock&scenario=failover&restart=delayed");
+    assert_eq!(final_outcome(&delayed), (Some(B), OutcomeClass::Safe));
     assert_eq!(delayed.outcome.lease_overlap, Duration::ZERO);
-    assert!(has(&delayed, |kind| kind == EventKind::ServerDown { down: Some(seconds(6)) }));
+    assert!(
+        has_event(&delayed, |kind| kind == EventKind::ServerDown { downtime: Some(seconds(6)) })
+    );
 }
 
 #[test]
@@ -71,24 +75,24 @@ fn a_client_of_redlock_needs_a_majority_of_seven_or_three_too() {
         let cut = |from: u8| {
             (from..=nodes).map(|server| format!("cut:A-redis{server}:0")).collect::<Vec<_>>()
         };
-        let reaches = linked(&(base.clone() + &cut(kept + 1).join(",")));
-        assert_eq!(fates(&reaches), [(A, true), (B, true)], "{nodes}");
-        let short = linked(&(base + &cut(kept).join(",")));
-        assert_eq!(fates(&short), [(B, true)], "{nodes}");
+        let reaches = run_query(&(base.clone() + &cut(kept + 1).join(",")));
+        assert_eq!(write_results(&reaches), [(A, true), (B, true)], "{nodes}");
+        let short = run_query(&(base + &cut(kept).join(",")));
+        assert_eq!(write_results(&short), [(B, true)], "{nodes}");
         assert_eq!(short.outcome.waiting, [A], "{nodes}");
     }
 }
 
 #[test]
 fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_from_it() {
-    let trace = linked(
+    let trace = run_query(
         "service=redlock&scenario=custom&faults=cut:A-redis3:0,cut:A-redis4:0,cut:A-redis5:0",
     );
-    assert_eq!(fates(&trace), [(B, true)]);
+    assert_eq!(write_results(&trace), [(B, true)]);
     assert_eq!(trace.outcome.waiting, [A]);
     let refused = |event: &locksim_model::Event| {
         event.client() == Some(A)
-            && matches!(event.kind, EventKind::Refused { won, .. } if won <= 2)
+            && matches!(event.kind, EventKind::AcquireFailed { grants, .. } if grants <= 2)
     };
     assert!(trace.events.iter().any(refused));
     // It gives back at once what it has got, and never keeps a key for long.
@@ -101,9 +105,9 @@ fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_fr
 #[test]
 fn a_cut_of_some_servers_that_ends_lets_the_client_go_on() {
     let cuts = [3, 4, 5].map(|server| format!("cut:A-redis{server}:0:3")).join(",");
-    let trace = linked(&format!("service=redlock&scenario=custom&faults={cuts}"));
-    assert_eq!(fates(&trace), [(B, true), (A, true)]);
-    assert!(at(3_000) <= acquired(&trace, A).0);
+    let trace = run_query(&format!("service=redlock&scenario=custom&faults={cuts}"));
+    assert_eq!(write_results(&trace), [(B, true), (A, true)]);
+    assert!(at_millis(3_000) <= first_acquisition(&trace, A).0);
 }
 
 #[test]
@@ -111,11 +115,12 @@ fn an_acquisition_that_takes_longer_than_the_validity_gets_no_lock() {
     // 500 ms less 1 percent less 2 ms leave 493 ms. A way of 246 ms there and back fits in.
     for (latency, got) in [(246, true), (247, false), (300, false)] {
         let link = format!("service=redlock&scenario=normal&lease=0.5&latency={latency}");
-        let trace = linked(&link);
+        let trace = run_query(&link);
         let acquired =
             trace.events.iter().any(|event| matches!(event.kind, EventKind::Acquired { .. }));
         assert_eq!(acquired, got, "{latency}");
-        let won = has(&trace, |kind| matches!(kind, EventKind::Refused { won: 5, .. }));
+        let won =
+            has_event(&trace, |kind| matches!(kind, EventKind::AcquireFailed { grants: 5, .. }));
         assert_eq!(won, !got, "{latency}: all servers said yes, and it was too late");
         if !got {
             assert_eq!((trace.outcome.accepted, trace.outcome.stored), (0, None));
@@ -128,25 +133,25 @@ fn redlock_may_be_relied_on_for_the_ttl_less_one_percent_less_2_ms_less_the_time
     for latency in [0, 20, 400] {
         let latency = millis(latency);
         let params = Params { service: ServiceKind::Redlock, latency, ..Params::default() };
-        let (learned, _, until) = acquired(&run(params), A);
+        let (learned, _, until) = first_acquisition(&run(params), A);
         let elapsed = learned.since(Time::ZERO);
         assert_eq!(elapsed, latency * 2);
         assert_eq!(until.since(learned), millis(4_948).saturating_sub(elapsed));
     }
     // The client waits 50 ms for a server that does not answer, and they count too.
-    let trace = linked("service=redlock&scenario=custom&faults=cut:A-redis5:0");
-    let (learned, _, until) = acquired(&trace, A);
-    assert_eq!((learned, until), (at(50), at(4_948)));
+    let trace = run_query("service=redlock&scenario=custom&faults=cut:A-redis5:0");
+    let (learned, _, until) = first_acquisition(&trace, A);
+    assert_eq!((learned, until), (at_millis(50), at_millis(4_948)));
 }
 
 #[test]
 fn a_client_unlocks_all_servers_after_a_try_that_failed_and_tries_again_after_a_random_delay() {
-    let trace = linked("service=redlock&scenario=crash&clients=3");
+    let trace = run_query("service=redlock&scenario=crash&clients=3");
     let delays: Vec<Duration> = trace
         .events
         .iter()
         .filter_map(|event| match event.kind {
-            EventKind::Refused { retry_in, .. } => Some(retry_in),
+            EventKind::AcquireFailed { retry_in, .. } => Some(retry_in),
             _ => None,
         })
         .collect();
@@ -156,15 +161,15 @@ fn a_client_unlocks_all_servers_after_a_try_that_failed_and_tries_again_after_a_
     // When a client asks again, it has no key left from the try that failed.
     for client in ClientId::first(3).skip(1) {
         let mut keys = 0_i32;
-        let got = acquired(&trace, client).0;
+        let got = first_acquisition(&trace, client).0;
         for event in trace.events.iter().take_while(|event| event.at < got) {
             match event.kind {
                 EventKind::KeySet { client: whose, .. } if whose == client => keys += 1,
-                EventKind::KeyGone { client: whose, why } if whose == client => {
-                    assert!(matches!(why, Ended::Released), "{why:?}");
+                EventKind::KeyRemoved { client: whose, reason } if whose == client => {
+                    assert!(matches!(reason, LockEndReason::Released), "{reason:?}");
                     keys -= 1;
                 }
-                EventKind::Asked if event.client() == Some(client) => assert_eq!(keys, 0),
+                EventKind::LockRequested if event.client() == Some(client) => assert_eq!(keys, 0),
                 _ => {}
             }
         }
@@ -181,7 +186,8 @@ fn when_one_clock_of_redlock_jumps_two_clients_rely_on_the_lock_at_once() {
     let trace = run(params);
     let spans = trace.spans();
     let promise = |me| {
-        let found = spans.iter().find(|span| span.kind == SpanKind::Promise && span.client == me);
+        let found =
+            spans.iter().find(|span| span.kind == SpanKind::LocalLease && span.client == me);
         found.expect("the client was promised the lock")
     };
     let from = promise(A).from.max(promise(B).from);
@@ -200,18 +206,19 @@ fn when_one_clock_of_redlock_jumps_two_clients_rely_on_the_lock_at_once() {
         servers.sort_unstable();
         servers
     };
-    let jump = first(&trace, |event| matches!(event.kind, EventKind::Jumped { .. }));
-    assert_eq!(jump, acquired(&trace, A).0, "right after A has acquired");
+    let jump =
+        first_event_time(&trace, |event| matches!(event.kind, EventKind::ServerClockJumped { .. }));
+    assert_eq!(jump, first_acquisition(&trace, A).0, "right after A has acquired");
     let before = Time::from_micros(jump.as_micros() - 1);
     assert_eq!((servers(A, before), servers(B, before)), (vec![1, 2, 3], vec![]));
     assert_eq!((servers(A, from), servers(B, from)), (vec![1, 2], vec![3, 4, 5]));
     let jumps: Vec<Node> = trace
         .events
         .iter()
-        .filter(|event| matches!(event.kind, EventKind::Jumped { .. }))
+        .filter(|event| matches!(event.kind, EventKind::ServerClockJumped { .. }))
         .map(|event| event.actor)
         .collect();
     assert!(matches!(jumps[..], [Node::Server(server)] if server.number() == 3), "{jumps:?}");
-    assert_eq!(fates(&trace), [(A, true), (B, true)]);
+    assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
 }

@@ -3,15 +3,17 @@
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Setup, Start, Trace, World};
 use locksim_params::search::parse_kinds;
-use locksim_params::{Details, Resolved};
-use locksim_test_support::{A, any_setups, link, linked, resolved, sample, start_search, sweep};
+use locksim_params::{AnalysisOptions, Resolved};
+use locksim_test_support::{
+    A, any_setups, query_string, resolve_query, run_query, sample, start_search, sweep,
+};
 
 use crate::support::brute_force::{Tried, size, try_all};
 use crate::support::search_bases;
 
 /// A run with few steps.
 fn small(link: &str) -> Resolved {
-    resolved(&format!("scenario=custom&{link}"))
+    resolve_query(&format!("scenario=custom&{link}"))
 }
 
 /// Asserts that a search finds the smallest bad run, or none, just as trying all schedules does.
@@ -28,7 +30,7 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, most: u8) {
         let smallest = found.counterexample.map(|found| {
             let replayed = base.reproduce(&found).expect("what is found can be run");
             let outcome = Outcome::of(*replayed.setup());
-            assert!(bad.is_in(&outcome), "{link} {}: it does not go wrong", bounds.print());
+            assert!(bad.occurred_in(&outcome), "{link} {}: it does not go wrong", bounds.print());
             let added = found.faults.len() - base.setup().faults.len();
             (added, size(found, added).expect("what was added begins"))
         });
@@ -44,7 +46,7 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, most: u8) {
 
 #[test]
 fn the_search_agrees_with_brute_force_for_one_fault() {
-    for link in sweep::listed([
+    for link in sweep::subsample([
         "lease=2&latency=100",
         "lease=2&latency=0&check=on&storage=fencing",
         "lease=2&renew=on&obey=on&clients=3",
@@ -72,7 +74,7 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
 
 #[test]
 fn the_search_agrees_with_brute_force_for_two_faults() {
-    for (link, kinds) in sweep::listed([
+    for (link, kinds) in sweep::subsample([
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
@@ -88,7 +90,7 @@ fn the_search_agrees_with_brute_force_for_two_faults() {
 
 #[test]
 fn faults_that_the_run_has_stay_in_it() {
-    for link in sweep::listed([
+    for link in sweep::subsample([
         "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
         "lease=2&latency=100&faults=pause:A:work:2,delay:B-storage:write:1",
         "lease=2&latency=100&faults=cut:A-service:1:2,failover:service:1",
@@ -128,7 +130,7 @@ fn a_search_counts_as_many_schedules_as_there_are() {
 /// How many steps a run takes with the longest freeze of A, or without one. The search has no say.
 fn most_steps(given: &Resolved) -> usize {
     let length = given.search_space(Bounds::default()).max_duration();
-    let freeze = Fault::pause(A, length).starting(Start::on(A, Anchor::Work));
+    let freeze = Fault::pause(A, length).with_start(Start::at_anchor(A, Anchor::Work));
     let setup = *given.setup();
     let paused = setup.with_faults(setup.faults.with(freeze).expect("there is room"));
     let steps = |setup: Setup| {
@@ -143,7 +145,7 @@ fn the_search_agrees_with_brute_force_with_every_key() {
     // A leader with a fine tick has over 100,000 schedules, and brute force runs each from its start.
     // The model checker covers such runs.
     let is_small = |run: &Resolved| most_steps(run) <= 400;
-    for run in search_bases().filter(is_small).take(sweep::inputs(40)) {
+    for run in search_bases().filter(is_small).take(sweep::input_count(40)) {
         assert_agree_on(run, FaultKinds::ALL, 1);
     }
 }
@@ -152,17 +154,17 @@ fn the_search_agrees_with_brute_force_with_every_key() {
 fn the_write_of_a_second_attempt_can_be_delayed_too() {
     let link = "lease=2&renew=off&obey=on&again=on&faults=pause:A:work:3,crash:B:0";
     assert_agree(link, parse_kinds("delay", '.').expect("a kind"), 1);
-    let bounds = Bounds::read("late:1:delay").expect("bounds");
+    let bounds = Bounds::parse("late:1:delay").expect("bounds");
     assert!(start_search(&small(link), bounds).finish().counterexample.is_some());
 }
 
 #[test]
 fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
-    let retried = linked(
+    let retried = run_query(
         "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
-    for params in sample(any_setups()).take(sweep::inputs(10_000)).chain([*retried.params()]) {
+    for params in sample(any_setups()).take(sweep::input_count(10_000)).chain([*retried.params()]) {
         let run = params.resolve();
         let outcome = Outcome::of(run.search_base());
         for &bad in Property::SEARCHABLE {
@@ -171,9 +173,9 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
                     .finish();
             assert_eq!(
                 found.counterexample.is_some(),
-                bad.is_in(&outcome),
+                bad.occurred_in(&outcome),
                 "{bad:?} {}",
-                link(&params)
+                query_string(&params)
             );
         }
     }
@@ -181,7 +183,7 @@ fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
 
 #[test]
 fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
-    for link in sweep::listed([
+    for link in sweep::subsample([
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
@@ -195,7 +197,7 @@ fn the_search_agrees_with_brute_force_for_jobs_and_leaders() {
 
 #[test]
 fn a_search_that_has_spent_its_budget_does_not_say_no() {
-    let search = || start_search(&resolved("storage=conditional"), Bounds::default());
+    let search = || start_search(&resolve_query("storage=conditional"), Bounds::default());
     assert_eq!(search().finish().answer(), SearchAnswer::No);
     let found = search().with_budget(1_000).finish();
     assert_eq!((found.answer(), found.states), (SearchAnswer::Incomplete, 1_000));

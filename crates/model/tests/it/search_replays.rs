@@ -4,13 +4,13 @@ use std::cell::Cell;
 
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Outcome, Property, ServiceKind, Setup};
-use locksim_params::{Details, Params, Query, Resolved};
-use locksim_test_support::{custom_setups, resolved, setups, start_search, sweep};
+use locksim_params::{AnalysisOptions, Params, Query, Resolved};
+use locksim_test_support::{custom_setups, resolve_query, start_search, sweep, update_setups};
 use proptest::prelude::*;
 use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
 fn any_setups() -> impl Strategy<Value = Params> {
-    prop_oneof![1 => setups(), 3 => custom_setups(ServiceKind::ALL)]
+    prop_oneof![1 => update_setups(), 3 => custom_setups(ServiceKind::ALL)]
 }
 
 fn any_kinds() -> impl Strategy<Value = FaultKinds> {
@@ -40,10 +40,10 @@ fn assert_within(bounds: Bounds, run: &Resolved, found: Setup) -> Result<(), Tes
     prop_assert!(found.faults.iter().skip(added).eq(own.iter()), "those of the run stay");
     for fault in found.faults.iter().take(added) {
         let is_tried = scope.faults().iter().any(|tried| {
-            let is_shorter = tried.has_variable_length()
-                && fault.extent.is_like(tried.extent)
-                && fault.length() <= scope.max_duration();
-            tried.is_like(fault) && (tried.extent == fault.extent || is_shorter)
+            let is_shorter = tried.has_variable_duration()
+                && fault.extent.is_same_variant(tried.extent)
+                && fault.duration() <= scope.max_duration();
+            tried.has_same_kind_and_target(fault) && (tried.extent == fault.extent || is_shorter)
         });
         prop_assert!(bounds.kinds.contains(fault.kind) && is_tried, "{fault:?}");
     }
@@ -55,8 +55,10 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
     let (tried, found) = (Cell::new(0), Cell::new(0));
     // The share at the end would fail by chance with a new seed each time.
     let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
-    let mut runner =
-        TestRunner::new_with_rng(ProptestConfig::with_cases(sweep::inputs(1_000) as u32), random);
+    let mut runner = TestRunner::new_with_rng(
+        ProptestConfig::with_cases(sweep::input_count(1_000) as u32),
+        random,
+    );
     let outcome = runner.run(&(any_setups(), any_bounds()), |(given, bounds)| {
         tried.set(tried.get() + 1);
         let given = given.resolve();
@@ -72,7 +74,7 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
         let (query, notices) = Query::parse(&link);
         prop_assert!(notices.is_empty(), "{link}: {notices:?}");
         prop_assert!(
-            bounds.property.is_in(&Outcome::of(*query.run().setup())),
+            bounds.property.occurred_in(&Outcome::of(*query.run().setup())),
             "{} {link}",
             bounds.print()
         );
@@ -87,8 +89,8 @@ fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
 
 #[test]
 fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), TestCaseError> {
-    let run = resolved("service=shedlock&scenario=custom");
-    let bounds = Bounds::read("double:1:jump").expect("bounds");
+    let run = resolve_query("service=shedlock&scenario=custom");
+    let bounds = Bounds::parse("double:1:jump").expect("bounds");
     let found = start_search(&run, bounds).finish().counterexample.expect("B sees it expired");
     assert_within(bounds, &run, found)
 }
@@ -96,6 +98,6 @@ fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), Test
 proptest! {
     #[test]
     fn bounds_can_be_written_and_read(bounds in any_bounds()) {
-        prop_assert_eq!(Bounds::read(&bounds.print()), Ok(bounds));
+        prop_assert_eq!(Bounds::parse(&bounds.print()), Ok(bounds));
     }
 }

@@ -3,8 +3,8 @@
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{Duration, Property, ServiceKind};
 use locksim_params::search::parse_kinds;
-use locksim_params::{Details, Params, Resolved, Scenario};
-use locksim_test_support::{resolved, seconds, start_search, sweep};
+use locksim_params::{AnalysisOptions, Params, Resolved, Scenario};
+use locksim_test_support::{resolve_query, seconds, start_search, sweep};
 
 use crate::support::model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
 use crate::support::{search_bases, services_and_policies};
@@ -28,17 +28,17 @@ fn possible_in(run: &Resolved) -> Vec<Property> {
 }
 
 fn linked(link: &str) -> Resolved {
-    resolved(&["scenario=custom&", link].concat())
+    resolve_query(&["scenario=custom&", link].concat())
 }
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
-    for params in sweep::listed(services_and_policies()) {
+    for params in sweep::subsample(services_and_policies()) {
         let quick = Params {
             lease: seconds(2),
             work: Duration::ZERO,
             nodes: 3,
-            lockdelay: Some(Duration::ZERO),
+            lock_delay: Some(Duration::ZERO),
             keepalive: seconds(2),
             ..params
         };
@@ -61,7 +61,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
-    for (link, kinds) in sweep::listed([
+    for (link, kinds) in sweep::subsample([
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
@@ -79,7 +79,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
 #[test]
 fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
     let agree = |(link, bounds)| {
-        assert_agree(linked(link), Bounds::read(bounds).expect("these are bounds"))
+        assert_agree(linked(link), Bounds::parse(bounds).expect("these are bounds"))
     };
     for checked in COMPARED.map(agree) {
         assert!(!checked.goes_wrong);
@@ -91,7 +91,7 @@ fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (number, run) in search_bases().take(sweep::inputs(25)).enumerate() {
+    for (number, run) in search_bases().take(sweep::input_count(25)).enumerate() {
         let possible = possible_in(&run);
         let bad = possible[number % possible.len()];
         assert_agree(run, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
@@ -100,7 +100,7 @@ fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
 
 #[test]
 fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
-    for link in sweep::listed([
+    for link in sweep::subsample([
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",

@@ -1,10 +1,11 @@
 //! The worst cases that the page states hold with any seed and any start, and on real servers.
 
 use locksim_model::limits::Limits;
-use locksim_model::{Duration, Event, EventKind, Fault, OutageForm, ServiceKind, Start, Time};
+use locksim_model::{Duration, Event, EventKind, Fault, OutageMode, ServiceKind, Start, Time};
 use locksim_params::{Keyword, Params, Query};
 use locksim_test_support::{
-    A, B, Played, acquired, at, has, link, linked, millis, run, sample, seconds,
+    A, B, SimulatedRun, at_millis, first_acquisition, has_event, millis, query_string, run,
+    run_query, sample, seconds,
 };
 use proptest::prelude::any;
 
@@ -14,49 +15,49 @@ use super::limits::{costs_the_lock, tried_length};
 const TOLERANCE: Duration = Duration::from_millis(500);
 
 /// A run for each seed. The fault begins within a whole cycle of renewals, and B at any time before.
-fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, Played)> {
+fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, SimulatedRun)> {
     (0..seeds).zip(sample(any::<[u64; 2]>())).map(move |(seed, [onset, start])| {
-        let begins = at(6_000) + Duration::from_micros(onset % 7_500_000);
-        let faults = [fault.starting(Start::At(begins))].into();
+        let begins = at_millis(6_000) + Duration::from_micros(onset % 7_500_000);
+        let faults = [fault.with_start(Start::At(begins))].into();
         let starts = lock.starts.with(B, millis(200 + start % 5_000));
         (begins, run(Params { seed, faults, starts, ..lock }))
     })
 }
 
 fn leader(link: &str) -> Params {
-    *linked(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params()
+    *run_query(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params()
 }
 
 #[test]
 fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
-    let services = ServiceKind::WORDS.iter().map(|word| format!("service={word}&retry=2000"));
+    let services = ServiceKind::KEYWORDS.iter().map(|word| format!("service={word}&retry=2000"));
     for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
         let limits = Limits::of(lock.resolve().setup());
         let length = |limit| tried_length(limit).expect("there is a limit");
         let outages =
-            limits.outages.iter().filter_map(|it| Some(it.form.lasting(tried_length(it.limit)?)));
+            limits.outages.iter().filter_map(|it| Some(it.mode.to_fault(tried_length(it.limit)?)));
         // What holds for the worst form has to hold for each, also for one that the limits leave out.
         let worst = tried_length(limits.worst_outage().limit).into_iter();
         let of_any_form =
-            worst.flat_map(|length| OutageForm::ALL.iter().map(move |it| it.lasting(length)));
+            worst.flat_map(|length| OutageMode::ALL.iter().map(move |it| it.to_fault(length)));
         for fault in
             [Fault::pause(A, length(limits.pause))].into_iter().chain(outages).chain(of_any_form)
         {
             for (_, trace) in runs(lock, fault, 1_000) {
-                assert!(!costs_the_lock(&trace), "{}", link(trace.params()));
+                assert!(!costs_the_lock(&trace), "{}", query_string(trace.params()));
             }
         }
         let witness = lock.resolve().reproduce(&limits.failover.witness).expect("it has a URL");
-        let worst = Params { unlucky: false, ..*witness.params() };
+        let worst = Params { worst_backoff: false, ..*witness.params() };
         let Some(&Fault { start: Start::At(crash), .. }) = worst.faults.iter().next() else {
             panic!("no crash")
         };
         let at_worst_moment = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
         for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_moment) {
             assert!(
-                acquired(&trace, B).0 <= crash + length(limits.failover),
+                first_acquisition(&trace, B).0 <= crash + length(limits.failover),
                 "{}",
-                link(trace.params())
+                query_string(trace.params())
             );
         }
     }
@@ -78,13 +79,13 @@ fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_wit
         for (begins, trace) in runs(leader(&format!("service={service}&latency=0")), fault, 200) {
             let renewed = trace.events.iter().rfind(|it| {
                 it.at < begins
-                    && matches!(it.kind, EventKind::Acquired { .. } | EventKind::Extended { .. })
+                    && matches!(it.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             });
-            let wait = acquired(&trace, B).0.since(renewed.expect("A leads").at);
+            let wait = first_acquisition(&trace, B).0.since(renewed.expect("A leads").at);
             assert!(
                 (seconds(least)..=seconds(most)).contains(&wait),
                 "{wait} {}",
-                link(trace.params())
+                query_string(trace.params())
             );
         }
     }
@@ -137,16 +138,16 @@ const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
 
 /// Whether a leader of client-go freezes while it waits for the answer to a renewal. That takes one
 /// moment in a thousand, and was measured by itself.
-fn freezes_in_renewal(begins: Time, trace: &Played) -> bool {
+fn freezes_in_renewal(begins: Time, trace: &SimulatedRun) -> bool {
     let setup = &trace.setup;
-    let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Extended { .. });
+    let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Renewed { .. });
     let due = trace
         .events
         .iter()
         .rfind(is_renewed)
         .map(|it| it.at + setup.nominal_interval(setup.granted_lease()));
     setup.profile().is_timed_by_waiters()
-        && has(trace, |kind| matches!(kind, EventKind::Paused { .. }))
+        && has_event(trace, |kind| matches!(kind, EventKind::Paused { .. }))
         && due.is_some_and(|due| due < begins)
 }
 
@@ -158,7 +159,7 @@ fn a_leader_that_freezes_in_a_renewal_gives_up_as_the_real_one_does() {
         [(4_130, 11, true, 1), (4_130, 6, true, 0), (5_000, 11, false, 0)]
     {
         let trace = run(leader(&format!("service=kubernetes&faults=pause:A:{millis}ms:{length}")));
-        assert_eq!(freezes_in_renewal(at(millis), &trace), is_in_renewal);
+        assert_eq!(freezes_in_renewal(at_millis(millis), &trace), is_in_renewal);
         assert_eq!(trace.outcome.stepdowns, stepdowns, "{millis} {length}");
     }
 }
@@ -178,7 +179,7 @@ fn times_of_real_servers_lie_within_the_range_of_the_model() {
                         it.client() == Some(B) && matches!(it.kind, EventKind::Acquired { .. })
                     }
                     Milestone::GivingUp => {
-                        it.client() == Some(A) && matches!(it.kind, EventKind::GaveUp { .. })
+                        it.client() == Some(A) && matches!(it.kind, EventKind::Aborted { .. })
                     }
                 });
                 Some(event?.at.since(begins))

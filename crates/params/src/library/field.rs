@@ -2,8 +2,8 @@
 
 use locksim_model::{Duration, ZooKeeper};
 
-use crate::library::{Field, Unit, When};
-use crate::{Params, Query, Renewal, Value, parse_seconds};
+use crate::library::{Field, FieldCondition, Unit};
+use crate::{Params, Query, RenewalChoice, Value, parse_duration};
 
 const MINUTE: Duration = Duration::from_secs(60);
 
@@ -14,7 +14,7 @@ impl Unit {
             Unit::Seconds | Unit::WholeSeconds | Unit::GoSeconds => "s",
             Unit::Millis => "ms",
             Unit::Minutes => "min",
-            Unit::Iso | Unit::Tries | Unit::Retries | Unit::Choice(_) => "",
+            Unit::Iso8601 | Unit::Tries | Unit::Retries | Unit::Choice(_) => "",
         }
     }
 
@@ -32,14 +32,14 @@ impl Unit {
     }
 }
 
-impl When {
-    fn holds(self, params: &Params) -> bool {
+impl FieldCondition {
+    fn is_met(self, params: &Params) -> bool {
         match self {
-            When::Always => true,
-            When::Renewing => params.renews(),
-            When::NotRenewing => !params.renews(),
-            When::Leading => params.workload.is_leader(),
-            When::NotLeading => !params.workload.is_leader(),
+            FieldCondition::Always => true,
+            FieldCondition::Renewing => params.renews(),
+            FieldCondition::NotRenewing => !params.renews(),
+            FieldCondition::Leader => params.workload.is_leader(),
+            FieldCondition::NotLeader => !params.workload.is_leader(),
         }
     }
 }
@@ -47,17 +47,19 @@ impl When {
 impl Params {
     /// Returns whether lock holders renew their lease.
     pub(super) fn renews(&self) -> bool {
-        self.renewal() != Renewal::Off
+        self.renewal() != RenewalChoice::Off
     }
 
     /// Returns these parameters with each `auto` replaced by its value, as a library needs it.
-    pub(super) fn spelled_out(&self) -> Params {
+    pub(super) fn with_auto_resolved(&self) -> Params {
         let profile = self.profile();
         Params {
-            interval: self.interval.or(Some(profile.interval.of(profile.granted_lease))),
-            deadline: self.deadline.or(profile.deadline),
-            renew: if self.renews() { Renewal::On } else { Renewal::Off },
-            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MOST_TICKS)),
+            interval: self
+                .interval
+                .or(Some(profile.renewal_interval.for_lease(profile.granted_lease))),
+            deadline: self.deadline.or(profile.renewal_deadline),
+            renew: if self.renews() { RenewalChoice::On } else { RenewalChoice::Off },
+            max_session: self.max_session.or(Some(self.tick * ZooKeeper::MAX_SESSION_TICKS)),
             ..*self
         }
     }
@@ -66,18 +68,18 @@ impl Params {
 impl Field {
     /// Whether the library uses it in a run.
     pub fn applies(&self, params: &Params) -> bool {
-        self.when.holds(params) && (self.key.matters)(params)
+        self.condition.is_met(params) && (self.key.is_relevant)(params)
     }
 
     fn value(&self, params: &Params) -> Value {
-        (self.key.get)(&params.spelled_out().into())
+        (self.key.get)(&params.with_auto_resolved().into())
     }
 
     /// Whether its value in a run is a number that the library can be given.
-    pub(super) fn has_number(&self, params: &Params) -> bool {
+    pub(super) fn has_numeric_value(&self, params: &Params) -> bool {
         let value = self.value(params);
         let fits = |length: Duration| length.round_up(self.unit.resolution()) == length;
-        value.number().is_some() || value.length().is_some_and(fits)
+        value.number().is_some() || value.duration().is_some_and(fits)
     }
 
     /// Its value in a run, as the library writes it.
@@ -89,10 +91,10 @@ impl Field {
                 chosen.or(all.first()).map_or("", |(_, name)| name).into()
             }
             (Unit::Retries, Value::Number(tries)) => tries.saturating_sub(1).to_string(),
-            (Unit::Millis, Value::Length(length)) => (length * 1_000).to_string(),
-            (Unit::Minutes, Value::Length(length)) => (length / 60).to_string(),
-            (Unit::Iso, Value::Length(length)) => print_iso(length),
-            (_, Value::Length(length)) => length.to_string(),
+            (Unit::Millis, Value::Duration(length)) => (length * 1_000).to_string(),
+            (Unit::Minutes, Value::Duration(length)) => (length / 60).to_string(),
+            (Unit::Iso8601, Value::Duration(length)) => print_iso(length),
+            (_, Value::Duration(length)) => length.to_string(),
             _ => key.kind.print(value),
         }
     }
@@ -100,7 +102,7 @@ impl Field {
     /// Its value in a run, as an expression in code.
     pub(super) fn expression(&self, params: &Params) -> String {
         let value = self.print(params);
-        match (self.unit, self.value(params).length()) {
+        match (self.unit, self.value(params).duration()) {
             // Go does not multiply a duration by a fraction.
             (Unit::GoSeconds, Some(length)) if value.contains('.') => {
                 format!("{} * time.Millisecond", length.as_millis())
@@ -113,7 +115,7 @@ impl Field {
     }
 
     /// What a reader has typed, as a link would write it.
-    fn word(&self, text: &str) -> Option<String> {
+    fn normalize_input(&self, text: &str) -> Option<String> {
         let typed = text.trim().trim_matches('"').to_ascii_lowercase().replace([' ', '_'], "");
         let is_number = !typed.contains(char::is_alphabetic);
         match self.unit {
@@ -128,7 +130,7 @@ impl Field {
             _ if !is_number => Some(typed),
             Unit::Seconds | Unit::WholeSeconds | Unit::GoSeconds => Some(typed + "s"),
             // ShedLock reads a bare number as milliseconds.
-            Unit::Millis | Unit::Iso => Some(typed + "ms"),
+            Unit::Millis | Unit::Iso8601 => Some(typed + "ms"),
             Unit::Minutes => Some(typed + "m"),
         }
     }
@@ -138,20 +140,21 @@ impl Field {
     /// # Errors
     ///
     /// Names the field, the text, and what is allowed.
-    pub fn enter(&self, text: &str, params: &Params) -> Result<Params, String> {
+    pub fn apply_input(&self, text: &str, params: &Params) -> Result<Params, String> {
         let key = self.key;
         let with = |value: Value| {
             let mut query = Query::from(*params);
             (key.set)(&mut query, value);
-            ((key.get)(&query.settled()) == value).then_some(query.params)
+            ((key.get)(&query.normalized()) == value).then_some(query.params)
         };
         // Not every key takes a unit.
         let read = |word: String| {
-            let length = || key.kind.parse(&key.kind.print(Value::Length(parse_seconds(&word)?)));
+            let length =
+                || key.kind.parse(&key.kind.print(Value::Duration(parse_duration(&word)?)));
             key.kind.parse(&word).or_else(length)
         };
-        self.word(text).and_then(read).and_then(with).ok_or_else(|| {
-            let range = key.kind.ends().map(|(least, most)| {
+        self.normalize_input(text).and_then(read).and_then(with).ok_or_else(|| {
+            let range = key.kind.min_max_text().map(|(least, most)| {
                 let [least, most] = [least, most].map(|end| {
                     key.kind.parse(&end).and_then(with).map_or(end, |it| self.print(&it))
                 });
@@ -181,5 +184,5 @@ fn parse_iso(text: &str) -> Option<Duration> {
     let (days, time) = text.split_once('t').unwrap_or((text, ""));
     let has_units =
         (days.is_empty() || days.ends_with('d')) && text.ends_with(['d', 'h', 'm', 's']);
-    parse_seconds(&[days, time].concat()).filter(|_| has_units)
+    parse_duration(&[days, time].concat()).filter(|_| has_units)
 }

@@ -3,12 +3,12 @@
 use locksim_model::{Duration, Setup};
 
 use super::settings::Rule;
-use super::{Field, Library, LibraryId, Relation, Topic};
+use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
 use crate::{Key, Keyword, Params, Query, schema};
 
 impl LibraryId {
     /// The run with this library and its defaults.
-    pub fn params(self) -> Params {
+    pub fn default_params(self) -> Params {
         let library = self.spec();
         let params = Params { library: Some(self), service: library.service, ..Params::default() };
         let mut query = Query::from(params);
@@ -21,12 +21,12 @@ impl LibraryId {
     }
 
     /// The same, with some keys of a link on top.
-    pub fn with(self, keys: &str) -> Params {
-        Query::parse(&["library=", self.word(), "&", keys].concat()).0.params
+    pub fn params_with(self, keys: &str) -> Params {
+        Query::parse(&["library=", self.keyword(), "&", keys].concat()).0.params
     }
 }
 
-impl Library {
+impl LibrarySpec {
     /// Its field for a key in a run, if it has one.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.key == key && field.applies(params))
@@ -44,9 +44,9 @@ impl Library {
 
 /// A setting that a library does not accept.
 #[derive(Clone, Copy, Debug)]
-pub struct BrokenRule {
+pub struct RuleViolation {
     /// The library that has the rule.
-    pub library: &'static Library,
+    pub library: &'static LibrarySpec,
     /// The setting that breaks it.
     pub field: &'static Field,
     /// How the value must compare with the bound.
@@ -61,7 +61,7 @@ pub struct BrokenRule {
 
 impl Params {
     /// The library of the clients, as long as the run has that library's service.
-    pub fn library(&self) -> Option<&'static Library> {
+    pub fn library(&self) -> Option<&'static LibrarySpec> {
         self.library.map(LibraryId::spec).filter(|it| it.service == self.service)
     }
 
@@ -71,7 +71,7 @@ impl Params {
     }
 
     /// The notes of its library on a topic.
-    pub fn notes_on(&self, topic: Topic) -> impl Iterator<Item = &'static str> + use<> {
+    pub fn notes_on(&self, topic: NoteTopic) -> impl Iterator<Item = &'static str> + use<> {
         let notes = self.library().map_or(&[][..], |it| it.notes);
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
     }
@@ -86,15 +86,15 @@ impl Params {
     /// The first rule of the library that these settings break. The model still runs them.
     ///
     /// Kubernetes and ShedLock are defined by one library each, so its rules hold for them too.
-    pub fn broken_rule(&self) -> Option<BrokenRule> {
-        let mut candidates = Library::all().filter(|it| it.service == self.service);
+    pub fn rule_violation(&self) -> Option<RuleViolation> {
+        let mut candidates = LibrarySpec::all().filter(|it| it.service == self.service);
         let only = candidates.next().filter(|_| candidates.next().is_none());
         let library = self.library().or(only)?;
-        (library.rules)(&self.spelled_out()).into_iter().find_map(|rule| {
+        (library.rules)(&self.with_auto_resolved()).into_iter().find_map(|rule| {
             let Rule { key, value, relation, bound, bound_name } = rule;
             let value = value.filter(|&value| !relation.holds(value, bound))?;
             let field = library.field(key, self)?;
-            Some(BrokenRule { library, field, relation, value, bound, bound_name })
+            Some(RuleViolation { library, field, relation, value, bound, bound_name })
         })
     }
 }
@@ -105,8 +105,8 @@ mod tests {
 
     #[test]
     fn every_rule_is_about_a_field_of_its_library() {
-        for library in Library::all() {
-            for Rule { key, .. } in (library.rules)(&library.id.params()) {
+        for library in LibrarySpec::all() {
+            for Rule { key, .. } in (library.rules)(&library.id.default_params()) {
                 assert!(library.fields.iter().any(|field| field.key == key), "{}", key.name);
             }
         }

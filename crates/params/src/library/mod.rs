@@ -6,7 +6,7 @@
 //! [`Setup`](locksim_model::Setup), together with the library's client rules and abort behavior.
 //! Which clients renew their lease is left to the scenario, because it can differ between clients.
 //!
-//! The [`Library`] spec adds the URL defaults and the texts that the checker shows.
+//! The [`LibrarySpec`] spec adds the URL defaults and the texts that the checker shows.
 
 mod field;
 mod lookup;
@@ -25,12 +25,12 @@ mod redisson;
 mod redsync;
 mod shedlock;
 
-pub use lookup::BrokenRule;
+pub use lookup::RuleViolation;
 pub use settings::Relation;
 pub use snippet::Snippet;
 pub use spec::{
-    Field, Language, Library, ManualRemedy, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
-    Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibrarySpec, LogMessage, ManualRemedy, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 
 use crate::Keyword;
@@ -38,7 +38,7 @@ pub use crate::library_id::LibraryId;
 
 impl LibraryId {
     /// Returns the library's spec.
-    pub fn spec(self) -> &'static Library {
+    pub fn spec(self) -> &'static LibrarySpec {
         match self {
             LibraryId::ClientGo => &client_go::LIBRARY,
             LibraryId::Etcd => &etcd::LIBRARY,
@@ -55,30 +55,30 @@ impl LibraryId {
 
     /// Returns the name of the library's folder in `crates/params/src/library`.
     pub fn folder(self) -> String {
-        self.word().replace('-', "_")
+        self.keyword().replace('-', "_")
     }
 }
 
-impl Library {
+impl LibrarySpec {
     /// Returns all libraries, in the order in which the UI lists them.
-    pub fn all() -> impl Iterator<Item = &'static Library> {
+    pub fn all() -> impl Iterator<Item = &'static LibrarySpec> {
         LibraryId::ALL.iter().map(|id| id.spec())
     }
 
     /// Returns the example client, or `None` if the library was never run. This is not a field, so
     /// that a page that only simulates the library does not download the example's source.
-    pub fn program(&self) -> Option<&'static Program> {
+    pub fn example_client(&self) -> Option<&'static ExampleClient> {
         match self.id {
-            LibraryId::ClientGo => Some(&client_go::PROGRAM),
-            LibraryId::Etcd => Some(&etcd::PROGRAM),
-            LibraryId::Patroni => Some(&patroni::PROGRAM),
-            LibraryId::ShedLock => Some(&shedlock::PROGRAM),
-            LibraryId::Redisson => Some(&redisson::PROGRAM),
-            LibraryId::RedisPy => Some(&redis_py::PROGRAM),
-            LibraryId::NodeRedlock => Some(&node_redlock::PROGRAM),
-            LibraryId::Redsync => Some(&redsync::PROGRAM),
+            LibraryId::ClientGo => Some(&client_go::EXAMPLE_CLIENT),
+            LibraryId::Etcd => Some(&etcd::EXAMPLE_CLIENT),
+            LibraryId::Patroni => Some(&patroni::EXAMPLE_CLIENT),
+            LibraryId::ShedLock => Some(&shedlock::EXAMPLE_CLIENT),
+            LibraryId::Redisson => Some(&redisson::EXAMPLE_CLIENT),
+            LibraryId::RedisPy => Some(&redis_py::EXAMPLE_CLIENT),
+            LibraryId::NodeRedlock => Some(&node_redlock::EXAMPLE_CLIENT),
+            LibraryId::Redsync => Some(&redsync::EXAMPLE_CLIENT),
             LibraryId::Laravel => None,
-            LibraryId::Curator => Some(&curator::PROGRAM),
+            LibraryId::Curator => Some(&curator::EXAMPLE_CLIENT),
         }
     }
 }
@@ -91,8 +91,8 @@ mod tests {
 
     #[test]
     fn client_rules_match_the_protocol_of_the_service() {
-        for library in Library::all() {
-            let setup = library.id.params().expand();
+        for library in LibrarySpec::all() {
+            let setup = library.id.default_params().to_setup();
             let pair = (setup.client_rules, setup.profile().protocol);
             let is_match = matches!(
                 pair,
@@ -106,7 +106,7 @@ mod tests {
 
     #[test]
     fn defaults_are_valid_values_of_their_keys() {
-        for (key, text) in Library::all().flat_map(|library| library.defaults) {
+        for (key, text) in LibrarySpec::all().flat_map(|library| library.defaults) {
             assert!(key.kind.parse(text).is_some(), "{}={text}", key.name);
         }
     }

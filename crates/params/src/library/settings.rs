@@ -35,7 +35,7 @@ impl Rule {
     }
 
     /// Names a bound that depends on other settings.
-    pub fn named(self, bound_name: &'static str) -> Rule {
+    pub fn with_bound_name(self, bound_name: &'static str) -> Rule {
         Rule { bound_name: Some(bound_name), ..self }
     }
 }

@@ -10,7 +10,7 @@ use crate::schema::Key;
 
 /// A library that takes locks.
 #[derive(Debug)]
-pub struct Library {
+pub struct LibrarySpec {
     /// What a link calls it.
     pub id: LibraryId,
     /// Its name on the page.
@@ -20,9 +20,9 @@ pub struct Library {
     /// The version that the entry describes, and that its program pins.
     pub version: &'static str,
     /// The address of its source code.
-    pub source: &'static str,
+    pub source_url: &'static str,
     /// What a reader should know about it, and what the model leaves out.
-    pub behaviour: &'static str,
+    pub behavior: &'static str,
     /// The service that it talks to.
     pub service: ServiceKind,
     /// The URL keys whose default differs with this library, and their values as written in a URL.
@@ -36,11 +36,11 @@ pub struct Library {
     /// How its settings are labeled, printed and entered.
     pub fields: &'static [Field],
     /// Whether it changes settings that break a rule, and does not refuse them.
-    pub adjusts: bool,
+    pub adjusts_invalid_settings: bool,
     /// Whether the lock holder is itself the storage, so that nothing downstream can check its writes.
     pub manages_storage: bool,
     /// What it logs or throws when something goes wrong.
-    pub messages: &'static [Message],
+    pub messages: &'static [LogMessage],
     /// What helps, in the order of its documentation. The check tries renewal and a longer lease in
     /// this order, and its advice for the first problem is run for real.
     pub remedies: &'static [Remedy],
@@ -50,13 +50,13 @@ pub struct Library {
     pub notes: &'static [Note],
 }
 
-impl PartialEq for Library {
-    fn eq(&self, other: &Library) -> bool {
+impl PartialEq for LibrarySpec {
+    fn eq(&self, other: &LibrarySpec) -> bool {
         self.id == other.id
     }
 }
 
-impl Eq for Library {}
+impl Eq for LibrarySpec {}
 
 /// One setting of a library.
 #[derive(Debug)]
@@ -68,29 +68,29 @@ pub struct Field {
     /// How the library writes it.
     pub unit: Unit,
     /// In which runs the library uses it.
-    pub when: When,
+    pub condition: FieldCondition,
     /// Text by which its lines in the program are found, if they have no placeholder.
-    pub marks: &'static [&'static str],
+    pub line_markers: &'static [&'static str],
 }
 
 impl Field {
     /// A setting that the library uses whenever its key matters.
     pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
-        Field { name, key, unit, when: When::Always, marks: &[] }
+        Field { name, key, unit, condition: FieldCondition::Always, line_markers: &[] }
     }
 
-    pub(super) const fn only(self, when: When) -> Field {
-        Field { when, ..self }
+    pub(super) const fn only_when(self, condition: FieldCondition) -> Field {
+        Field { condition, ..self }
     }
 
-    pub(super) const fn marked(self, marks: &'static [&'static str]) -> Field {
-        Field { marks, ..self }
+    pub(super) const fn with_line_markers(self, line_markers: &'static [&'static str]) -> Field {
+        Field { line_markers, ..self }
     }
 }
 
 /// In which runs a setting counts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum When {
+pub enum FieldCondition {
     /// In all of them.
     Always,
     /// If holders renew their lease.
@@ -98,9 +98,9 @@ pub enum When {
     /// If they do not.
     NotRenewing,
     /// If the holder is a leader.
-    Leading,
+    Leader,
     /// If it is not.
-    NotLeading,
+    NotLeader,
 }
 
 /// How a library writes a value.
@@ -117,7 +117,7 @@ pub enum Unit {
     /// A whole number of minutes.
     Minutes,
     /// A duration of ISO 8601, such as `PT2H`.
-    Iso,
+    Iso8601,
     /// A number of tries.
     Tries,
     /// A number of tries, without the first one.
@@ -129,7 +129,7 @@ pub enum Unit {
 
 /// Something that a library logs or throws. A recorded run has to show it.
 #[derive(Debug)]
-pub struct Message {
+pub struct LogMessage {
     /// Its words, without the parts that vary.
     pub text: &'static str,
     /// Its entry on the page of symptoms.
@@ -170,7 +170,7 @@ keyword_enum! {
 #[derive(Debug)]
 pub struct Note {
     /// Where the answer has it.
-    pub topic: Topic,
+    pub topic: NoteTopic,
     /// One or two sentences.
     pub text: &'static str,
 }
@@ -178,7 +178,7 @@ pub struct Note {
 impl Note {
     /// The warning for a library that never notifies the application when its lock is lost.
     pub(super) const LOCK_LOSS_UNREPORTED: Note = Note {
-        topic: Topic::Partition,
+        topic: NoteTopic::Partition,
         text: "This needs your own timer that stops the leader. The library does not tell it that \
             its lock is lost.",
     };
@@ -186,7 +186,7 @@ impl Note {
 
 /// A place in the answer of the check.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Topic {
+pub enum NoteTopic {
     /// Beside the change of this key.
     Change(&'static Key),
     /// Beside the limit for outages.
@@ -194,15 +194,15 @@ pub enum Topic {
     /// Beside the duration of a split brain after a network partition.
     Partition,
     /// At the field of the wait, in a few words.
-    WaitField,
+    FailoverField,
     /// Beside the wait after a crash.
-    Wait,
+    Failover,
     /// Beside the limit for late timers.
     Skew,
     /// How to free a lock that a dead client has left.
-    Unlock,
+    ManualUnlock,
     /// What no setting of the model rules out.
-    Risk,
+    ResidualRisk,
 }
 
 /// A change that solves a problem. The harness runs both.
@@ -211,7 +211,7 @@ pub struct Remedy {
     /// What to do, in the library's words.
     pub name: &'static str,
     /// Keys of a link with short lengths, in which something goes wrong.
-    pub problem: &'static str,
+    pub problem_query: &'static str,
     /// The keys that fix the problem, with their values as written in a URL.
     pub change: &'static [(&'static Key, &'static str)],
 }
@@ -235,15 +235,15 @@ pub struct ManualRemedy {
 
 /// A small real program. The page prints parts of it, and the harness runs it.
 #[derive(Debug)]
-pub struct Program {
+pub struct ExampleClient {
     /// How it is built and run.
     pub language: Language,
     /// The name of the file that has the printed parts and the placeholders.
     pub file: &'static str,
     /// That file. A printed part is between the comments `region: NAME …` and `endregion`.
-    pub text: &'static str,
+    pub template: &'static str,
     /// The combinations of settings with which it is run. The page prints code only for these.
-    pub usages: &'static [Usage],
+    pub variants: &'static [Variant],
 }
 
 /// The language of a program.
@@ -261,11 +261,11 @@ pub enum Language {
 
 /// One way to use a library.
 #[derive(Debug)]
-pub struct Usage {
+pub struct Variant {
     /// The name of its regions in the program. The harness selects it by that name too.
     pub name: &'static str,
     /// What the page of real runs calls it.
     pub title: &'static str,
     /// Its settings as keys of a link, with the short lengths that the harness tries.
-    pub link: &'static str,
+    pub query: &'static str,
 }

@@ -3,24 +3,24 @@
 use super::{KEYS, Key};
 
 /// The parts that a figure can have besides the controls for keys.
-pub const PARTS: [&str; 2] = ["steps", "tools"];
+pub const EXTRA_CONTROLS: [&str; 2] = ["steps", "tools"];
 
 /// The controls of a figure whose link does not list any.
-const USUAL: [&str; 2] = ["lease", "pause"];
+const DEFAULT_CONTROLS: [&str; 2] = ["lease", "pause"];
 
 /// Follows the name of a control that readers see but cannot change.
-const LOCKED: &str = ":locked";
+const LOCKED_SUFFIX: &str = ":locked";
 
 /// The word for a list without any controls.
-const NONE: &str = "none";
+const NONE_KEYWORD: &str = "none";
 
 /// Which controls a figure has; by default, the usual ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Controls(Option<List>);
+pub struct Controls(Option<ControlSet>);
 
 /// A list of controls, each of them a bit, in the order of [`names`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct List {
+struct ControlSet {
     shown: u64,
     locked: u64,
 }
@@ -28,59 +28,59 @@ struct List {
 /// The names of all that can be listed: the keys with a control on the page, then [`PARTS`].
 pub fn names() -> impl Iterator<Item = &'static str> {
     let keys = KEYS.iter().copied().filter(|key| key.has_control()).map(|key: &Key| key.name);
-    keys.chain(PARTS)
+    keys.chain(EXTRA_CONTROLS)
 }
 
-fn bit(name: &str) -> Option<u64> {
+fn control_bit(name: &str) -> Option<u64> {
     names().position(|known| known == name).map(|place| 1 << place)
 }
 
-impl List {
-    const EMPTY: List = List { shown: 0, locked: 0 };
+impl ControlSet {
+    const EMPTY: ControlSet = ControlSet { shown: 0, locked: 0 };
 
-    fn usual() -> List {
-        let usual = USUAL.into_iter().filter_map(bit);
-        List { shown: usual.fold(0, |all, bit| all | bit), locked: 0 }
+    fn default_set() -> ControlSet {
+        let usual = DEFAULT_CONTROLS.into_iter().filter_map(control_bit);
+        ControlSet { shown: usual.fold(0, |all, bit| all | bit), locked: 0 }
     }
 }
 
 impl Controls {
     /// No controls at all.
-    pub const NONE: Controls = Controls(Some(List::EMPTY));
+    pub const NONE: Controls = Controls(Some(ControlSet::EMPTY));
 
     /// Whether a figure has a control.
     pub fn has(self, name: &str) -> bool {
-        bit(name).is_some_and(|bit| self.list().shown & bit != 0)
+        control_bit(name).is_some_and(|bit| self.control_set().shown & bit != 0)
     }
 
     /// Whether a control cannot be changed.
     pub fn is_locked(self, name: &str) -> bool {
-        bit(name).is_some_and(|bit| self.list().locked & bit != 0)
+        control_bit(name).is_some_and(|bit| self.control_set().locked & bit != 0)
     }
 
     /// The same list with one more control. `None`: there is no control of this name, or it should
     /// be locked and cannot be.
     pub fn with(self, name: &str, locked: bool) -> Option<Controls> {
-        let (bit, list) = (bit(name)?, self.list());
+        let (bit, list) = (control_bit(name)?, self.control_set());
         let lock = if locked { bit } else { 0 };
-        let can_be = !locked || !PARTS.contains(&name);
-        let list = List { shown: list.shown | bit, locked: list.locked & !bit | lock };
-        can_be.then_some(Controls((list != List::usual()).then_some(list)))
+        let can_be = !locked || !EXTRA_CONTROLS.contains(&name);
+        let list = ControlSet { shown: list.shown | bit, locked: list.locked & !bit | lock };
+        can_be.then_some(Controls((list != ControlSet::default_set()).then_some(list)))
     }
 
-    fn list(self) -> List {
-        self.0.unwrap_or_else(List::usual)
+    fn control_set(self) -> ControlSet {
+        self.0.unwrap_or_else(ControlSet::default_set)
     }
 
     /// Reads a list. Returns the controls, and the entries that name none. Controls that are not in
     /// the list are not shown, so a list with only wrong entries shows none.
     pub fn parse(text: &str) -> (Controls, Vec<&str>) {
         let (mut controls, mut wrong) = (Controls::NONE, Vec::new());
-        if text == NONE {
+        if text == NONE_KEYWORD {
             return (controls, wrong);
         }
         for entry in text.split(',').map(str::trim) {
-            let (name, locked) = match entry.strip_suffix(LOCKED) {
+            let (name, locked) = match entry.strip_suffix(LOCKED_SUFFIX) {
                 Some(name) => (name, true),
                 None => (entry, false),
             };
@@ -101,10 +101,10 @@ impl Controls {
             }
             list += name;
             if self.is_locked(name) {
-                list += LOCKED;
+                list += LOCKED_SUFFIX;
             }
         }
-        if list.is_empty() { NONE.into() } else { list }
+        if list.is_empty() { NONE_KEYWORD.into() } else { list }
     }
 }
 

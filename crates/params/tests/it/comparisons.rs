@@ -1,22 +1,25 @@
 //! Comparing a run with another one: how links say it, and which other runs are offered.
 
-use locksim_model::{ClientId, Duration, Event, EventKind, FaultList, Policy, ServiceKind, Trace};
-use locksim_params::{
-    Against, Ask, Controls, KEYS, Key, Kind, LONGEST_PRINTED, Notice, Params, Query, Quiz,
-    Scenario, Starts, Subject, Value, View, control_names, other_service, ranges, schema,
+use locksim_model::{
+    ClientId, Duration, Event, EventKind, FaultList, ServiceKind, StorageCheckKind, Trace,
 };
-use locksim_test_support::{custom_setups, setups};
+use locksim_params::{
+    AnalysisRequest, ComparisonTarget, Controls, KEYS, Key, MAX_PRINTED_LEN, Notice, Params, Query,
+    Quiz, QuizSubject, Scenario, StartTimes, Value, ValueKind, ViewOptions, alternative_service,
+    control_names, ranges, schema,
+};
+use locksim_test_support::{custom_setups, update_setups};
 use proptest::prelude::*;
 
 /// A query with another run to compare with, unless both runs are the same.
 fn beside(run: &Params, other: &Params) -> Query {
     let mut query = Query { params: *run, ..Query::default() };
-    query.put_beside(*other);
+    query.set_comparison(*other);
     query
 }
 
 fn any_setup() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
+    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
 /// The events of a run. If no lease of its service depends on a wall clock, it leaves out how such
@@ -24,8 +27,10 @@ fn any_setup() -> impl Strategy<Value = Params> {
 fn happenings(query: &Query) -> Vec<Event> {
     let setup = *query.params.resolve().setup();
     let mut events = Trace::of(setup).events;
-    let is_set = |kind| matches!(kind, EventKind::Jumped { .. } | EventKind::Slewed { .. });
-    if !setup.profile().has_values {
+    let is_set = |kind| {
+        matches!(kind, EventKind::ServerClockJumped { .. } | EventKind::ServerClockSlewed { .. })
+    };
+    if !setup.profile().has_lock_values {
         events.retain(|event| !is_set(event.kind));
     }
     events
@@ -42,7 +47,7 @@ proptest! {
     fn every_pair_of_runs_has_a_link(run in any_setup(), other in any_setup()) {
         let query = beside(&run, &other);
         let link = query.print();
-        prop_assert!(link.len() <= LONGEST_PRINTED, "{}", link);
+        prop_assert!(link.len() <= MAX_PRINTED_LEN, "{}", link);
         let (again, notices) = Query::parse(&link);
         prop_assert_eq!(notices, Vec::new(), "{}", &link);
         prop_assert_eq!(*again, query, "{}", &link);
@@ -57,7 +62,7 @@ proptest! {
     #[test]
     fn a_link_keeps_every_difference_that_matters(run in any_setup(), other in any_setup()) {
         let query = beside(&run, &other);
-        let found = query.other().unwrap_or(query);
+        let found = query.compared_query().unwrap_or(query);
         let wanted = Query { params: other, ..Query::default() };
         prop_assert_eq!(happenings(&found), happenings(&wanted), "{}", query.print());
     }
@@ -68,17 +73,17 @@ proptest! {
         before in any_setup(),
     ) {
         let query = Query { params: run, ..Query::default() };
-        let service = Against::Service(other_service(run.service));
-        for against in [Against::Check, service, Against::Before] {
-            let offered = against.beside(&query, Some(before));
+        let service = ComparisonTarget::Service(alternative_service(run.service));
+        for against in [ComparisonTarget::StorageCheck, service, ComparisonTarget::Previous] {
+            let offered = against.apply(&query, Some(before));
             // The run before the last change may be the same one.
-            if offered.other().is_none() {
+            if offered.compared_query().is_none() {
                 continue;
             }
             prop_assert_eq!(*offered.params.resolve().params(), run, "{:?}", against);
-            let swapped = locksim_params::swapped(&offered).expect("there are two");
-            prop_assert_eq!(*swapped.params.resolve().setup(), *offered.other().expect("there are two").params.resolve().setup());
-            let back = locksim_params::swapped(&swapped).expect("there are two");
+            let swapped = locksim_params::swap_runs(&offered).expect("there are two");
+            prop_assert_eq!(*swapped.params.resolve().setup(), *offered.compared_query().expect("there are two").params.resolve().setup());
+            let back = locksim_params::swap_runs(&swapped).expect("there are two");
             prop_assert_eq!(happenings(&back), happenings(&offered), "{:?}", against);
         }
     }
@@ -175,60 +180,64 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
     let step = if taken.is_some() { 2 } else { 1 };
     let below = |length: &Duration| length.saturating_sub(Duration::from_micros(step));
     match &key.kind {
-        Kind::Choice(words) => {
-            let taken = taken.unwrap_or(key.default());
-            let free = words.iter().filter(|word| Value::Word(word) != taken);
-            Value::Word(free.max_by_key(|word| word.len()).expect("there are several words"))
+        ValueKind::Choice(words) => {
+            let taken = taken.unwrap_or(key.default_value());
+            let free = words.iter().filter(|word| Value::Keyword(word) != taken);
+            Value::Keyword(free.max_by_key(|word| word.len()).expect("there are several words"))
         }
-        Kind::Switch => Value::Switch(taken.unwrap_or(key.default()) == Value::Switch(false)),
-        Kind::Seconds(range) | Kind::SecondsOr(range, _) | Kind::Millis(range) => {
-            Value::Length(below(range.end()))
+        ValueKind::Switch => {
+            Value::Switch(taken.unwrap_or(key.default_value()) == Value::Switch(false))
         }
-        Kind::Integer(range) | Kind::IntegerOr(range, _) => {
+        ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) | ValueKind::Millis(range) => {
+            Value::Duration(below(range.end()))
+        }
+        ValueKind::Integer(range) | ValueKind::IntegerOr(range, _) => {
             Value::Number(range.end() - step as u32)
         }
-        Kind::Starts => {
+        ValueKind::Starts => {
             let start = below(ranges::START.end());
-            let clients = ClientId::first(ClientId::MOST);
-            Value::Starts(clients.fold(Starts::default(), |all, client| all.with(client, start)))
+            let clients = ClientId::first(ClientId::MAX);
+            Value::Starts(
+                clients.fold(StartTimes::default(), |all, client| all.with(client, start)),
+            )
         }
-        Kind::Faults => {
+        ValueKind::Faults => {
             // No other fault takes more letters.
             let most = below(ranges::FAULT.end());
             let fault = format!("delay:A-storage:acquired~{most}:{most}");
-            let faults = vec![fault; FaultList::MOST].join(",");
+            let faults = vec![fault; FaultList::MAX].join(",");
             key.kind.parse(&faults).expect("the faults are in range")
         }
-        Kind::Controls => {
+        ValueKind::Controls => {
             let locked = control_names().fold(Controls::NONE, |controls, name| {
                 let locked = controls.with(name, true).or(controls.with(name, false));
                 locked.unwrap_or(controls)
             });
             Value::Controls(locked)
         }
-        Kind::Quiz => {
+        ValueKind::Quiz => {
             let at = Some(Duration::from_micros(3_599_999_999));
-            Value::Quiz(Some(Quiz { subject: Subject::Stored, at }))
+            Value::Quiz(Some(Quiz { subject: QuizSubject::Stored, at }))
         }
-        Kind::Ask => {
-            let text = ["search:", &"a".repeat(Ask::LONGEST - 7)].concat();
+        ValueKind::Analysis => {
+            let text = ["search:", &"a".repeat(AnalysisRequest::MAX_LEN - 7)].concat();
             key.kind.parse(&text).expect("the question is not too long")
         }
     }
 }
 
 /// The longest printed link that compares a run with one on this service and storage.
-fn longest(service: ServiceKind, storage: Policy) -> String {
+fn longest(service: ServiceKind, storage: StorageCheckKind) -> String {
     let query = longest_query(service, storage);
-    Query { view: View { controls: Controls::default(), ..query.view }, ..query }.print()
+    Query { view: ViewOptions { controls: Controls::default(), ..query.view }, ..query }.print()
 }
 
-fn longest_query(service: ServiceKind, storage: Policy) -> Query {
+fn longest_query(service: ServiceKind, storage: StorageCheckKind) -> Query {
     let (mut this, mut that) = (Query::default(), Query::default());
     for key in KEYS {
         let value = long_value(key, None);
         (key.set)(&mut this, value);
-        if key.is_of_run() {
+        if key.affects_run() {
             (key.set)(&mut that, long_value(key, Some(value)));
         }
     }
@@ -237,7 +246,7 @@ fn longest_query(service: ServiceKind, storage: Policy) -> Query {
     this.params.service = ServiceKind::Redlock;
     this.params.scenario = Scenario::Failover;
     that.params = Params { service, storage, scenario: Scenario::Custom, ..that.params };
-    this.put_beside(that.params);
+    this.set_comparison(that.params);
     this
 }
 
@@ -245,7 +254,7 @@ fn longest_query(service: ServiceKind, storage: Policy) -> Query {
 fn no_link_is_longer_than_2_400_characters() {
     let mut lengths = Vec::new();
     for &service in ServiceKind::ALL {
-        for &storage in Policy::ALL {
+        for &storage in StorageCheckKind::ALL {
             let link = longest(service, storage);
             let (again, notices) = Query::parse(&link);
             assert_eq!(notices, [], "{link}");
@@ -255,12 +264,12 @@ fn no_link_is_longer_than_2_400_characters() {
     }
     let longest = lengths.into_iter().max().expect("there are services");
     println!("the longest: {longest}");
-    assert!((LONGEST_PRINTED..=2_400).contains(&longest), "{longest}");
+    assert!((MAX_PRINTED_LEN..=2_400).contains(&longest), "{longest}");
 }
 
 #[test]
 fn the_list_of_controls_of_a_figure_adds_no_more_than_650_characters() {
-    let query = longest_query(ServiceKind::Redlock, Policy::Any);
+    let query = longest_query(ServiceKind::Redlock, StorageCheckKind::Unchecked);
     let link = query.print();
     assert_eq!(Query::parse(&link).0.print(), link);
     let list = query.view.controls.print().len();
@@ -269,7 +278,7 @@ fn the_list_of_controls_of_a_figure_adds_no_more_than_650_characters() {
 
 #[test]
 fn a_long_list_of_faults_is_shortened_only_where_it_must() {
-    assert!(longest(ServiceKind::Redlock, Policy::Any).contains("de:A-st:ac~"));
+    assert!(longest(ServiceKind::Redlock, StorageCheckKind::Unchecked).contains("de:A-st:ac~"));
     let link = "scenario=custom&faults=pause:A:acquired~1:8&compare=faults:delay:B-storage:write:8";
     assert_eq!(read(link), (Vec::new(), link.into()));
 }
@@ -298,7 +307,7 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
         ("compare=storage:fencing", &schema::SERVICE, "redlock", "service=redlock"),
         // How it is shown is the same for both.
         ("compare=storage:fencing", &schema::THEME, "dark", "theme=dark&compare=storage:fencing"),
-        ("compare=storage:fencing", &schema::T, "3", "t=3&compare=storage:fencing"),
+        ("compare=storage:fencing", &schema::TIME, "3", "t=3&compare=storage:fencing"),
         ("", &schema::LEASE, "7", "lease=7"),
     ] {
         let mut query = *Query::parse(link).0;
@@ -311,7 +320,7 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
 fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
     let mut query = *Query::parse("compare=storage:fencing;lease:6").0;
     let (changed, _) = Query::parse("scenario=custom&lease=7&faults=pause:A:work~0.3:9");
-    query.turn_into(changed.params);
+    query.set_params(changed.params);
     assert_eq!(
         query.print(),
         "scenario=custom&lease=7&faults=pause:A:work~0.3:9&compare=storage:fencing;lease:6"
@@ -321,7 +330,7 @@ fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
 #[test]
 fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
     let mut query = *Query::parse("compare=storage:fencing").0;
-    let service = |query: &mut Query, word| query.set(&schema::SERVICE, Value::Word(word));
+    let service = |query: &mut Query, word| query.set(&schema::SERVICE, Value::Keyword(word));
     service(&mut query, "redlock");
     service(&mut query, "chubby");
     assert_eq!(query.print(), "service=chubby&compare=storage:fencing");
@@ -331,6 +340,6 @@ fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
 fn a_lease_that_an_answer_names_is_set_in_both_runs() {
     let mut query = *Query::parse("compare=storage:fencing&ask=lease").0;
     let lease = Duration::from_secs(6);
-    query.turn_into(Params { lease, ..*query.params.resolve().params() });
+    query.set_params(Params { lease, ..*query.params.resolve().params() });
     assert_eq!(query.print(), "lease=6&ask=lease&compare=storage:fencing");
 }

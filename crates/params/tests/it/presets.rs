@@ -1,24 +1,26 @@
 //! Switching between services, workloads and scenarios.
 
 use locksim_model::{ServiceKind, WorkloadKind};
-use locksim_params::presets::{Pick, Picker};
+use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{Query, Scenario, schema};
-use locksim_test_support::link;
+use locksim_test_support::query_string;
 
-fn after(start: &str, picks: &[Pick]) -> String {
-    let mut picker = Picker::default();
-    link(&picks.iter().fold(Query::parse(start).0.params, |run, &pick| picker.pick(&run, pick)))
+fn after(start: &str, picks: &[UserChoice]) -> String {
+    let mut picker = ChoiceTracker::default();
+    query_string(
+        &picks.iter().fold(Query::parse(start).0.params, |run, &pick| picker.apply(&run, pick)),
+    )
 }
 
 #[test]
 fn what_came_with_a_choice_leaves_with_it_and_what_was_typed_stays() {
     use ServiceKind::{Etcd, Kubernetes, Redis};
-    let (update, service) = (Pick::Workload(WorkloadKind::Update), Pick::Service);
+    let (update, service) = (UserChoice::Workload(WorkloadKind::Update), UserChoice::Service);
     assert_eq!(after("library=client-go", &[update, service(Etcd)]), "");
     assert_eq!(after("library=client-go", &[service(Etcd)]), "");
     assert_eq!(after("library=redis-py", &[service(Etcd), service(Redis)]), "service=redis");
     let typed =
-        |word| Pick::Value(&schema::LEASE, schema::LEASE.kind.parse(word).expect("a lease"));
+        |word| UserChoice::Value(&schema::LEASE, schema::LEASE.kind.parse(word).expect("a lease"));
     assert_eq!(
         after("service=redis", &[typed("none"), service(Etcd), service(Redis)]),
         "service=redis&lease=none"
@@ -31,7 +33,10 @@ fn what_came_with_a_choice_leaves_with_it_and_what_was_typed_stays() {
         "service=chubby&storage=fencing&clients=3"
     );
     assert_eq!(
-        after("scenario=custom&faults=crash:B:1&job=works", &[Pick::Scenario(Scenario::Pause)]),
+        after(
+            "scenario=custom&faults=crash:B:1&job=works",
+            &[UserChoice::Scenario(Scenario::Pause)]
+        ),
         ""
     );
 }

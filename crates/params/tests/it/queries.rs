@@ -3,10 +3,10 @@
 use locksim_model::{Duration, ServiceKind, Trace};
 use locksim_params::library::LibraryId;
 use locksim_params::{
-    Ask, Controls, KEYS, Keyword, Kind, LONGEST, Notice, Params, Query, Quiz, Scenario, Subject,
-    ThemeChoice, View, control_names,
+    AnalysisRequest, Controls, KEYS, Keyword, MAX_QUERY_LEN, Notice, Params, Query, Quiz,
+    QuizSubject, Scenario, ThemeChoice, ValueKind, ViewOptions, control_names,
 };
-use locksim_test_support::{custom_setups, setups};
+use locksim_test_support::{custom_setups, update_setups};
 use proptest::prelude::*;
 
 /// Checks what must be true of every text.
@@ -45,7 +45,7 @@ fn names() -> impl Strategy<Value = String> {
 }
 
 fn words() -> impl Strategy<Value = String> {
-    let words = KEYS.iter().map(|key| key.kind.print(key.default()));
+    let words = KEYS.iter().map(|key| key.kind.print(key.default_value()));
     let others = ["on", "off", "true", "0", "zookeeper", "redis", "redlock", "clock-jump", "any"];
     let words: Vec<String> = words.chain(others.map(String::from)).collect();
     proptest::sample::select(words)
@@ -115,13 +115,13 @@ fn controls() -> impl Strategy<Value = Controls> {
 
 fn quizzes() -> impl Strategy<Value = Quiz> {
     let at = (0_u64..3_600_000).prop_map(Duration::from_millis);
-    (proptest::sample::select(Subject::ALL), proptest::option::of(at))
+    (proptest::sample::select(QuizSubject::ALL), proptest::option::of(at))
         .prop_map(|(subject, at)| Quiz { subject, at })
 }
 
-fn questions() -> impl Strategy<Value = Ask> {
+fn questions() -> impl Strategy<Value = AnalysisRequest> {
     "(search|lease)(:[a-z0-9.~:_-]{0,100})?"
-        .prop_map(|text| Ask::parse(&text).expect("a question and its details"))
+        .prop_map(|text| AnalysisRequest::parse(&text).expect("a question and its details"))
 }
 
 /// Texts that look like links.
@@ -155,24 +155,24 @@ proptest! {
     fn any_short_piece_can_be_repeated_up_to_the_longest_link(piece in ".{1,12}", link in links()) {
         for piece in [piece, link + "&"] {
             if !piece.is_empty() {
-                check(&piece.repeat(LONGEST / piece.len()))?;
+                check(&piece.repeat(MAX_QUERY_LEN / piece.len()))?;
             }
         }
     }
 
     #[test]
     fn every_setup_and_view_has_a_link(
-        given in prop_oneof![setups(), custom_setups(ServiceKind::ALL)],
+        given in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
         embed in any::<bool>(),
         theme in proptest::sample::select(ThemeChoice::ALL),
-        t in (0_u64..3_600_000).prop_map(Duration::from_millis),
+        time in (0_u64..3_600_000).prop_map(Duration::from_millis),
         controls in controls(),
         quiz in proptest::option::of(quizzes()),
-        ask in proptest::option::of(questions()),
+        analysis in proptest::option::of(questions()),
     ) {
-        let (present, impossible, exercise) = (quiz.is_some(), ask.is_some(), (t.as_micros() % 100) as u8);
+        let (present, impossible, exercise) = (quiz.is_some(), analysis.is_some(), (time.as_micros() % 100) as u8);
         let library = LibraryId::ALL.iter().copied().find(|it| embed && it.spec().service == given.service);
-        let view = View { embed, theme, t, controls, quiz, ask, compare: None, veil: embed, present, exercise, impossible };
+        let view = ViewOptions { embed, theme, time, controls, quiz, analysis, compare: None, client_view: embed, present, exercise, impossible };
         let given = Params { library, ..given };
         let query = Query { params: given, view };
         let (again, notices) = Query::parse(&query.print());
@@ -205,10 +205,10 @@ fn the_longest_text_that_is_read_has_64_kib_and_one_byte_more_is_too_long() {
         "ä",
         "\u{0}",
     ] {
-        let text = piece.repeat(LONGEST / piece.len());
+        let text = piece.repeat(MAX_QUERY_LEN / piece.len());
         check(&text).expect(piece);
         assert!(!Query::parse(&text).1.contains(&Notice::TooLong), "{piece}");
-        let longer = "a".repeat(LONGEST + 1 - text.len()) + &text;
+        let longer = "a".repeat(MAX_QUERY_LEN + 1 - text.len()) + &text;
         assert_eq!(Query::parse(&longer).1, [Notice::TooLong], "{piece}");
         check(&longer).expect(piece);
     }
@@ -226,9 +226,9 @@ fn the_first_mistakes_in_a_link_are_named_and_the_rest_is_counted() {
 #[test]
 fn every_key_reads_what_it_prints_and_says_what_it_takes() {
     for key in KEYS {
-        let default = key.default();
+        let default = key.default_value();
         assert_eq!(key.kind.parse(&key.kind.print(default)), Some(default), "{}", key.name);
-        assert!(!key.kind.allowed().is_empty(), "{}", key.name);
+        assert!(!key.kind.describe_allowed().is_empty(), "{}", key.name);
         assert!(key.help.ends_with('.'), "{}", key.name);
         assert!(needs_no_escaping(key.name), "{}", key.name);
     }
@@ -244,11 +244,11 @@ fn said(faults: &str) -> Vec<String> {
 fn every_value_of_every_choice_and_switch_is_read_printed_and_read_again() {
     for key in KEYS {
         let words: Vec<&str> = match &key.kind {
-            Kind::Choice(words) => words.to_vec(),
-            Kind::Switch => vec!["on", "off"],
+            ValueKind::Choice(words) => words.to_vec(),
+            ValueKind::Switch => vec!["on", "off"],
             _ => continue,
         };
-        for service in ServiceKind::WORDS {
+        for service in ServiceKind::KEYWORDS {
             for word in &words {
                 let link = match key.name {
                     "service" => format!("service={word}"),
@@ -340,7 +340,7 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
 fn many_mistakes_in_faults_give_only_a_few_notices() {
     for piece in [",", ":", "pause:A:1:1,", "x,", "~", "cut:A-:1,", "ä,", "pause:A:work~~1:1,"] {
         let start = "scenario=custom&faults=";
-        let text = start.to_string() + &piece.repeat((LONGEST - start.len()) / piece.len());
+        let text = start.to_string() + &piece.repeat((MAX_QUERY_LEN - start.len()) / piece.len());
         check(&text).expect(piece);
         let (query, notices) = Query::parse(&text);
         assert_eq!(query.params.scenario, Scenario::Custom);
@@ -366,6 +366,6 @@ fn the_documents_name_every_kind_of_fault() {
         let (word, _) =
             locksim_params::faults::example(*kind).split_once(':').expect("it has a target");
         assert!(links.contains(&format!("`{word}:")), "docs/links.md lacks {word}");
-        assert!(commands.contains(kind.word()), "docs/command-line.md lacks {}", kind.word());
+        assert!(commands.contains(kind.keyword()), "docs/command-line.md lacks {}", kind.keyword());
     }
 }

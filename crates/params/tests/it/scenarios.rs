@@ -2,7 +2,7 @@
 
 use locksim_model::{Duration, Service, ServiceKind, Setup, Trace};
 use locksim_params::{Keyword, Params, Scenario};
-use locksim_test_support::{resolved, seconds};
+use locksim_test_support::{resolve_query, seconds};
 
 #[test]
 fn a_scenario_and_the_custom_run_that_it_becomes_are_the_same_run() {
@@ -24,7 +24,11 @@ fn a_scenario_and_the_custom_run_that_it_becomes_are_the_same_run() {
 #[test]
 fn the_default_setup_of_the_model_is_the_normal_scenario_of_every_service() {
     for &kind in ServiceKind::ALL {
-        let link = format!("service={}&scenario=normal", kind.word());
-        assert_eq!(&Setup::new(Service::new(kind, seconds(5))), resolved(&link).setup(), "{link}");
+        let link = format!("service={}&scenario=normal", kind.keyword());
+        assert_eq!(
+            &Setup::new(Service::new(kind, seconds(5))),
+            resolve_query(&link).setup(),
+            "{link}"
+        );
     }
 }

@@ -67,15 +67,15 @@ fn meaning(link: &str) -> String {
     let (query, notices) = Query::parse(link);
     assert!(notices.is_empty(), "{link}: {notices:?}");
     let mut text = format!("?{link}\n");
-    let told = |key: &&&Key| link.is_empty() || (key.get)(&query) != key.default();
+    let told = |key: &&&Key| link.is_empty() || (key.get)(&query) != key.default_value();
     for key in KEYS.iter().filter(told) {
         let value = key.kind.print((key.get)(&query));
         writeln!(text, "  {} = {value}", key.name).expect("a string takes everything");
     }
-    let compared = query.other().map(|other| other.print()).unwrap_or_default();
+    let compared = query.compared_query().map(|other| other.print()).unwrap_or_default();
     writeln!(text, "  compare = {compared}").expect("a string takes everything");
     let outcome = Outcome::of(*query.run().setup());
-    let ended = outcome.class().word();
+    let ended = outcome.class().keyword();
     let stored = outcome.stored.map(|client| client.to_string()).unwrap_or_default();
     writeln!(text, "  ends {ended}, stored {stored}").expect("a string takes everything");
     text

@@ -9,8 +9,10 @@ use locksim_test_support::{any_setups, long_setups, sample, start_search, sweep}
 
 /// Returns the default run of every library, followed by random runs with every key.
 fn runs(count: usize) -> impl Iterator<Item = Resolved> {
-    let libraries = LibraryId::ALL.iter().map(|library| library.params());
-    libraries.chain(sample(any_setups()).take(sweep::inputs(count))).map(|params| params.resolve())
+    let libraries = LibraryId::ALL.iter().map(|library| library.default_params());
+    libraries
+        .chain(sample(any_setups()).take(sweep::input_count(count)))
+        .map(|params| params.resolve())
 }
 
 /// Returns whether `witness` has a value outside the range of its URL key.
@@ -84,5 +86,5 @@ fn every_counterexample_of_the_search_has_an_exact_and_minimal_url() {
             found += 1;
         }
     }
-    assert!(found > sweep::hits(150), "only {found} searches found a counterexample");
+    assert!(found > sweep::min_hits(150), "only {found} searches found a counterexample");
 }

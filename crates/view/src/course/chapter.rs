@@ -11,33 +11,33 @@ pub struct Chapter {
     /// Its idea, as a sentence without a full stop.
     pub title: &'static str,
     /// Its runs, in order. There is at least one, and no two stops of the lesson have the same.
-    pub stops: &'static [Stop],
+    pub steps: &'static [Step],
     /// Which of them stands beside its section, from 0.
-    pub figure: usize,
+    pub figure_step: usize,
     /// The text of its section, as HTML. It is empty in the browser, where the page has it already.
-    pub section: &'static str,
+    pub section_html: &'static str,
 }
 
 /// One run of a chapter.
-pub struct Stop {
+pub struct Step {
     /// The words on the button that leads here: a question or a result, and what changes.
-    pub button: [&'static str; 2],
+    pub button_label: [&'static str; 2],
     /// Its query.
-    pub link: &'static str,
+    pub query_string: &'static str,
     /// What it teaches, in a sentence or two.
-    pub point: &'static str,
+    pub takeaway: &'static str,
 }
 
-impl Stop {
+impl Step {
     /// What its link says.
     pub fn query(&self) -> ResolvedQuery {
-        Query::parse(self.link).0
+        Query::parse(self.query_string).0
     }
 }
 
 impl Chapter {
     /// The runs of its stops. Their pictures share one scale.
     pub fn runs(&self) -> Vec<Run> {
-        self.stops.iter().map(|stop| Run::of(stop.query().run())).collect()
+        self.steps.iter().map(|stop| Run::of(stop.query().run())).collect()
     }
 }

@@ -7,9 +7,9 @@ use locksim_model::{Duration, FaultList, Outcome, Property, ServiceKind, Setup};
 use locksim_params::{Query, Resolved};
 
 use super::{Exercise, Goal};
-use crate::text::limits::{ASSUMPTIONS, rows};
-use crate::text::search::{SearchSummary, runs};
-use crate::text::{Verdict, capital, property_clause, seconds, verdict};
+use crate::text::limits::{ASSUMPTIONS, limit_rows};
+use crate::text::search::{SearchSummary, format_run_count};
+use crate::text::{Verdict, capitalize, format_duration, property_clause, verdict};
 
 /// The result of an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -23,7 +23,7 @@ pub struct Grade {
     /// How far the search went, if the result rests on its finding nothing.
     pub bounds: Option<String>,
     /// The strongest attack on a defence, to show in place of the answer's own run.
-    pub attack: Option<Resolved>,
+    pub counterexample: Option<Resolved>,
 }
 
 impl Grade {
@@ -36,14 +36,14 @@ impl Grade {
 /// A student's run that has to do a certain harm.
 pub struct Attack {
     run: Resolved,
-    harm: Property,
+    property: Property,
 }
 
 impl Attack {
     /// Grades by a run and its verdict, so that a page that shows them need not simulate twice.
     /// `None` if that is another run.
-    pub fn grade_by(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
-        (run.resolved == self.run).then(|| of_attack(self.harm, run, verdict))
+    pub fn grade_from_run(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
+        (run.resolved == self.run).then(|| grade_attack(self.property, run, verdict))
     }
 }
 
@@ -67,21 +67,23 @@ pub enum Grading {
 impl Grading {
     /// Begins to grade a link.
     pub fn new(exercise: &Exercise, link: &Query) -> Grading {
-        let (answer, goal) = (exercise.open(link), exercise.goal);
-        if let Some(rule) = exercise.broken_rule(answer.run()) {
+        let (answer, goal) = (exercise.resolve_query(link), exercise.goal);
+        if let Some(rule) = exercise.rule_violation(answer.run()) {
             return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
         }
         let run = *answer.run();
         let search = |base: Resolved, bounds| Grading::Searching {
             goal,
-            search: Search::within(base.search_space(bounds)).into(),
+            search: Search::from_space(base.search_space(bounds)).into(),
             answer: run.into(),
         };
         match goal {
             Goal::Break(bounds) if answer.view.impossible => search(without_faults(&run), bounds),
-            Goal::Break(bounds) => Grading::Attacking(Attack { run, harm: bounds.property }.into()),
+            Goal::Break(bounds) => {
+                Grading::Attacking(Attack { run, property: bounds.property }.into())
+            }
             Goal::Defend(bounds) => search(run, bounds),
-            Goal::ShortestLease => Grading::Done(of_lease(&run).into()),
+            Goal::ShortestLease => Grading::Done(grade_lease(&run).into()),
         }
     }
 
@@ -92,7 +94,7 @@ impl Grading {
             Grading::Done(_) => false,
             Grading::Attacking(attack) => {
                 let run = Run::of(&attack.run);
-                let grade = of_attack(attack.harm, &run, &verdict(&run, &explain(&run)));
+                let grade = grade_attack(attack.property, &run, &verdict(&run, &explain(&run)));
                 *self = Grading::Done(grade.into());
                 false
             }
@@ -100,7 +102,7 @@ impl Grading {
                 if search.advance(steps) {
                     return true;
                 }
-                *self = Grading::Done(of_search(*goal, answer, search).into());
+                *self = Grading::Done(grade_search(*goal, answer, search).into());
                 false
             }
         }
@@ -111,7 +113,7 @@ impl Grading {
         match self {
             Grading::Done(_) => 1.0,
             Grading::Attacking(_) => 0.0,
-            Grading::Searching { search, .. } => search.progress().part,
+            Grading::Searching { search, .. } => search.progress().fraction,
         }
     }
 
@@ -130,8 +132,8 @@ impl Grading {
     }
 }
 
-fn of_attack(harm: Property, run: &Run, verdict: &Verdict) -> Grade {
-    let is_solved = harm.is_in(&run.trace.outcome);
+fn grade_attack(harm: Property, run: &Run, verdict: &Verdict) -> Grade {
+    let is_solved = harm.occurred_in(&run.trace.outcome);
     if harm != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason.clone());
     }
@@ -146,22 +148,23 @@ fn without_faults(run: &Resolved) -> Resolved {
 }
 
 /// Whether the faults of a run would do a harm if the lock were a key in a single Redis.
-fn beats_redis(run: &Resolved, harm: Property) -> bool {
-    harm.is_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
+fn violates_with_redis(run: &Resolved, harm: Property) -> bool {
+    harm.occurred_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
 }
 
-fn of_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
+fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
     let found = search.result();
     let is_claim = matches!(goal, Goal::Break(_));
     let base = if is_claim { without_faults(answer) } else { *answer };
     let summary = SearchSummary::new(&base, search.bounds(), &found);
     if found.answer() == SearchAnswer::No {
-        if is_claim && !beats_redis(answer, search.bounds().property) {
+        if is_claim && !violates_with_redis(answer, search.bounds().property) {
             let reason = "A guess does not count. Set up faults that would do it with Redis, and say it again.";
             return Grade::new(false, "Show your best attempt.", reason.into());
         }
         let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
-        let (tried, property) = (runs(found.runs), property_clause(search.bounds().property));
+        let (tried, property) =
+            (format_run_count(found.runs), property_clause(search.bounds().property));
         let reason = format!("The search tried {tried}. It found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
@@ -175,23 +178,23 @@ fn of_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
             let verdict = verdict(&run, &explain(&run));
             let reason = format!("{} {}", verdict.title, verdict.reason);
             Grade {
-                attack: Some(attack),
+                counterexample: Some(attack),
                 ..Grade::new(false, "This run beats your defence.", reason)
             }
         }
-        None => Grade::new(false, "The search has no answer.", capital(&summary.words)),
+        None => Grade::new(false, "The search has no answer.", capitalize(&summary.description)),
     }
 }
 
-fn of_lease(answer: &Resolved) -> Grade {
+fn grade_lease(answer: &Resolved) -> Grade {
     let (lock, pause) = (answer.setup(), answer.params().pause);
     let limits = Limits::of(lock);
-    let (lease, freeze) = (seconds(limits.lease), seconds(pause));
+    let (lease, freeze) = (format_duration(limits.lease), format_duration(pause));
     let holds =
         format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
     let shorter = lock.service.with_lease(limits.lease.saturating_sub(Duration::from_secs(1)));
     let grade = if !limits.tolerates_pause(pause) {
-        let [longest, ..] = rows(&limits, lock).map(|row| row.answer);
+        let [longest, ..] = limit_rows(&limits, lock).map(|row| row.answer);
         let reason = format!(
             "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. The limit is {longest}. That is a little less than two thirds of the lease, since the next renewal still has to reach etcd."
         );
@@ -204,6 +207,6 @@ fn of_lease(answer: &Resolved) -> Grade {
             ..Grade::new(true, "No shorter lease holds.", holds)
         }
     };
-    let worst = ToleranceSearch::new(lock, Disruption::Pause).worst_injection().lasting(pause);
-    Grade { attack: answer.reproduce(&worst), ..grade }
+    let worst = ToleranceSearch::new(lock, Disruption::Pause).worst_injection().to_setup(pause);
+    Grade { counterexample: answer.reproduce(&worst), ..grade }
 }

@@ -6,7 +6,7 @@
 use locksim_params::{Notice, Query, ResolvedQuery};
 
 /// What every answer has in its query.
-const KEY: &str = "exercise=";
+const EXERCISE_PARAM: &str = "exercise=";
 
 /// A link that somebody has handed in.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -23,18 +23,18 @@ pub struct Submission {
 ///
 /// A name stands before its links, or on a line of its own above them. Remarks and labels such as
 /// "Exercise 3" are no names.
-pub fn submissions(text: &str) -> Vec<Submission> {
+pub fn parse_submissions(text: &str) -> Vec<Submission> {
     let (mut found, mut student) = (Vec::new(), String::new());
     for (number, line) in (1..).zip(text.replace("&amp;", "&").lines()) {
-        let links = links(line);
+        let links = find_urls(line);
         let before = links.first().map_or(line, |(start, _)| &line[..*start]);
-        if let Some(name) = name(before) {
+        if let Some(name) = parse_student_name(before) {
             student = name;
         }
         let submission = |(_, query)| Submission {
             line: number,
             student: student.clone(),
-            answer: answer(query),
+            answer: parse_answer(query),
         };
         found.extend(links.into_iter().map(submission));
     }
@@ -42,38 +42,38 @@ pub fn submissions(text: &str) -> Vec<Submission> {
 }
 
 /// Whether a character can be in an address as the page writes it.
-fn is_in_address(letter: char) -> bool {
+fn is_url_char(letter: char) -> bool {
     letter.is_ascii_alphanumeric() || "-._~:/?&=,;%+".contains(letter)
 }
 
 /// Each link of a line: the byte at which it begins, and its query with whatever sticks to its end.
-fn links(line: &str) -> Vec<(usize, &str)> {
+fn find_urls(line: &str) -> Vec<(usize, &str)> {
     let mut links = Vec::new();
     let mut rest = 0;
-    while let Some(key) = line[rest..].find(KEY).map(|place| rest + place) {
-        let word = line[rest..key].trim_end_matches(is_in_address).len() + rest;
+    while let Some(key) = line[rest..].find(EXERCISE_PARAM).map(|place| rest + place) {
+        let word = line[rest..key].trim_end_matches(is_url_char).len() + rest;
         // In a CSV file, only a comma stands between a name and its link.
         let query = line[word..key].rfind('?').map(|mark| word + mark + 1);
         let page = &line[word..query.unwrap_or(key)];
         let start = page.rfind([',', ';']).map_or(word, |comma| word + comma + 1);
-        let after = &line[key + KEY.len()..];
-        let after = &after[..after.find(|letter| !is_in_address(letter)).unwrap_or(after.len())];
+        let after = &line[key + EXERCISE_PARAM.len()..];
+        let after = &after[..after.find(|letter| !is_url_char(letter)).unwrap_or(after.len())];
         // The next link begins before its question mark, since its query can have commas too.
-        let next = after.find(KEY).map(|next| after[..next].find('?').unwrap_or(next));
+        let next = after.find(EXERCISE_PARAM).map(|next| after[..next].find('?').unwrap_or(next));
         let next = next.and_then(|next| after[..next].rfind([',', ';']));
-        rest = key + KEY.len() + next.unwrap_or(after.len());
+        rest = key + EXERCISE_PARAM.len() + next.unwrap_or(after.len());
         links.push((start, &line[query.unwrap_or(start)..rest]));
     }
     links
 }
 
 /// Reads a query. A list of faults has commas too, so only the parser can tell where a field ends.
-fn answer(text: &str) -> Result<ResolvedQuery, String> {
+fn parse_answer(text: &str) -> Result<ResolvedQuery, String> {
     let read = |text: &str| {
         let (query, notices) = Query::parse(text.trim_end_matches(['.', ',', ';', ':', '?']));
         // Chats and mail programs add keys of their own.
-        let counts = |it: &&Notice| it.is_mistake() && !matches!(it, Notice::Unknown { .. });
-        let mistakes: Vec<String> = notices.iter().filter(counts).map(|it| it.mistake()).collect();
+        let counts = |it: &&Notice| it.is_error() && !matches!(it, Notice::UnknownKey { .. });
+        let mistakes: Vec<String> = notices.iter().filter(counts).map(|it| it.message()).collect();
         if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join(" ")) }
     };
     let last_value = text.rfind('=').unwrap_or_default();
@@ -83,10 +83,12 @@ fn answer(text: &str) -> Result<ResolvedQuery, String> {
 }
 
 /// The name in the text before a link, or in a line without one.
-fn name(text: &str) -> Option<String> {
+fn parse_student_name(text: &str) -> Option<String> {
     let text = text.trim_matches(' ').trim_end_matches('"').trim_end_matches(' ');
     if text.ends_with([',', ';', '\t']) {
-        return fields(text).find(|field| !is_label(field) && !is_time(field)).map(String::from);
+        return csv_fields(text)
+            .find(|field| !is_label(field) && !is_timestamp(field))
+            .map(String::from);
     }
     let text = ["Name:", "From:"].iter().find_map(|it| text.strip_prefix(it)).unwrap_or(text);
     let text = text.split([':', '<', '[', '(', '"']).next()?.trim().trim_end_matches([' ', '-']);
@@ -100,7 +102,7 @@ fn name(text: &str) -> Option<String> {
 }
 
 /// The fields of a row of a CSV file, without their quotes.
-fn fields(row: &str) -> impl Iterator<Item = &str> {
+fn csv_fields(row: &str) -> impl Iterator<Item = &str> {
     let mut is_quoted = false;
     let ends_field = move |letter: char| {
         is_quoted ^= letter == '"';
@@ -117,6 +119,6 @@ fn is_label(text: &str) -> bool {
 }
 
 /// Whether a field is a date or a time, as in the first column of a form's export.
-fn is_time(field: &str) -> bool {
+fn is_timestamp(field: &str) -> bool {
     field.starts_with(char::is_numeric) && field.matches(['/', '-', ':', '.']).count() >= 2
 }

@@ -2,35 +2,35 @@
 
 use locksim_params::ResolvedQuery;
 
-use super::chapter::{Chapter, Stop};
-use super::chapters::{CHAPTERS, NUMBERED};
+use super::chapter::{Chapter, Step};
+use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
 
 /// A stop of the lesson. The default is the first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Position {
+pub struct LessonPosition {
     chapter: usize,
-    stop: usize,
+    step: usize,
 }
 
-impl Position {
+impl LessonPosition {
     /// All stops, in order.
-    pub fn all() -> impl Iterator<Item = Position> {
+    pub fn all() -> impl Iterator<Item = LessonPosition> {
         let stops = |(chapter, it): (usize, &Chapter)| {
-            (0..it.stops.len()).map(move |stop| Position { chapter, stop })
+            (0..it.steps.len()).map(move |step| LessonPosition { chapter, step })
         };
         CHAPTERS.iter().enumerate().flat_map(stops)
     }
 
     /// The first stop of each chapter.
-    pub fn beginnings() -> impl Iterator<Item = Position> {
-        Position::all().filter(|it| it.stop == 0)
+    pub fn chapter_starts() -> impl Iterator<Item = LessonPosition> {
+        LessonPosition::all().filter(|it| it.step == 0)
     }
 
     /// The stop that a link shows, if it shows one.
-    pub fn of(query: &ResolvedQuery) -> Option<Position> {
-        let shown = |query: &ResolvedQuery| (*query.run(), query.view.is_veiled());
+    pub fn of(query: &ResolvedQuery) -> Option<LessonPosition> {
+        let shown = |query: &ResolvedQuery| (*query.run(), query.view.is_client_view());
         let wanted = shown(query);
-        Position::all().find(|it| shown(&it.stop().query()) == wanted)
+        LessonPosition::all().find(|it| shown(&it.step().query()) == wanted)
     }
 
     /// The chapter that it is in.
@@ -39,24 +39,24 @@ impl Position {
     }
 
     /// Its run and its words.
-    pub fn stop(self) -> &'static Stop {
-        &self.chapter().stops[self.stop]
+    pub fn step(self) -> &'static Step {
+        &self.chapter().steps[self.step]
     }
 
     /// The number of its chapter, from 1. The chapters after the summary have none.
-    pub fn number(self) -> Option<usize> {
-        (self.chapter < NUMBERED).then_some(self.chapter + 1)
+    pub fn chapter_number(self) -> Option<usize> {
+        (self.chapter < NUMBERED_CHAPTERS).then_some(self.chapter + 1)
     }
 
     /// The stop after it. `None`: the summary comes next.
-    pub fn next(self) -> Option<Position> {
-        let next = Position::all().skip_while(|it| *it != self).nth(1)?;
-        (next.chapter == self.chapter || next.number().is_some()).then_some(next)
+    pub fn next(self) -> Option<LessonPosition> {
+        let next = LessonPosition::all().skip_while(|it| *it != self).nth(1)?;
+        (next.chapter == self.chapter || next.chapter_number().is_some()).then_some(next)
     }
 
     /// The stop before it. A chapter after the summary comes after the last one with a number.
-    pub fn previous(self) -> Option<Position> {
-        let before = Position::all().take_while(|it| *it != self);
-        before.filter(|it| it.chapter == self.chapter || it.number().is_some()).last()
+    pub fn previous(self) -> Option<LessonPosition> {
+        let before = LessonPosition::all().take_while(|it| *it != self);
+        before.filter(|it| it.chapter == self.chapter || it.chapter_number().is_some()).last()
     }
 }

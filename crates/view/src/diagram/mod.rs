@@ -5,12 +5,12 @@
 
 mod axis;
 mod collision;
-mod draft;
 pub mod embed;
 pub mod export;
 mod metrics;
 mod paint;
 pub mod palette;
+mod pending;
 mod poster;
 mod question;
 mod scene;
@@ -21,17 +21,18 @@ mod svg;
 mod timeline;
 
 pub use axis::TimeAxis;
-pub use draft::Draft;
-pub use metrics::width;
-pub use paint::{UNIT, file, paint};
-pub use palette::{Ink, Rgb, Theme};
-pub use poster::{frames, plain, poster};
+pub use metrics::text_width;
+pub use paint::{SUBPIXEL_SCALE, paint, svg_file};
+pub use palette::{ColorRole, Rgb, Theme};
+pub use pending::PendingScene;
+pub use poster::{animation_frames, poster, titled_diagram};
 pub use question::Question;
-pub use scene::{Held, Place, Runs, Scene, Shown, quick_verdict};
-pub use shape::{Look, Pen, Point, Shape, Text};
-pub use slider::{nearest, slide};
-pub use story::{Beat, BeatKind, Message, Playhead, Story};
-pub use svg::{image, svg};
+pub use scene::{HandleDrag, Placement, Scene, SceneOptions, SceneSpec, quick_verdict};
+pub use shape::{Point, Shape, Stroke, Style, Text};
+pub use slider::{snap_to_step, step_by_key};
+pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
+pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
-    Form, Grip, Handle, HandleKind, Lane, Lanes, Picture, View, axis, draw, handles,
+    Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout, axis, draw,
+    handles,
 };

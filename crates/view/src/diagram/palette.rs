@@ -7,19 +7,19 @@ use locksim_model::ClientId;
 pub struct Rgb(pub u8, pub u8, pub u8);
 
 impl Rgb {
-    const fn of(hex: u32) -> Rgb {
+    const fn from_hex(hex: u32) -> Rgb {
         let [_, red, green, blue] = hex.to_be_bytes();
         Rgb(red, green, blue)
     }
 
     /// The colour as CSS writes it.
-    pub(crate) fn hex(self) -> String {
+    pub(crate) fn to_hex(self) -> String {
         let Rgb(red, green, blue) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
 
     /// This colour, thinned with `ground`: `part` of 100 parts remain.
-    fn on(self, ground: Rgb, part: i32) -> Rgb {
+    fn blend_over(self, ground: Rgb, part: i32) -> Rgb {
         let mix = |over: u8, under: u8| {
             let (over, under) = (i32::from(over), i32::from(under));
             u8::try_from(under + (over - under) * part / 100).unwrap_or(u8::MAX)
@@ -39,25 +39,25 @@ pub enum Theme {
 
 /// What something is drawn with. A [`Theme`] gives it a colour.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Ink {
+pub enum ColorRole {
     /// The ground.
-    Paper,
+    Background,
     /// Words and marks.
-    Ink,
+    Foreground,
     /// Words that matter less.
-    Mute,
+    Muted,
     /// Controls that are quiet, but must be seen.
-    Line,
+    Border,
     /// Thin lines that only help the eye.
-    Hair,
+    Hairline,
     /// A quiet ground.
-    Soft,
+    Surface,
     /// A harm, such as lost data. Nothing else is red.
-    Bad,
-    /// What stands on [`Ink::Bad`].
-    OnBad,
+    Danger,
+    /// What stands on [`Ink::Danger`].
+    OnDanger,
     /// A pale red ground.
-    BadSoft,
+    DangerSurface,
     /// What belongs to a client.
     Client(ClientId, Shade),
 }
@@ -66,35 +66,35 @@ pub enum Ink {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Shade {
     /// Its own.
-    Full,
+    Base,
     /// Words on top of that.
-    On,
+    Text,
     /// Lines, and the edge where its own colour is too light for the ground.
-    Edge,
+    Outline,
     /// The bar of a frozen holder.
-    Ice,
+    Paused,
     /// The hatching on top of that.
-    Frost,
+    Hatch,
     /// Without the lock.
-    Ghost,
+    Faint,
 }
 
 impl Shade {
     const ALL: [(Shade, &'static str); 6] = [
-        (Shade::Full, ""),
-        (Shade::On, "-on"),
-        (Shade::Edge, "-edge"),
-        (Shade::Ice, "-ice"),
-        (Shade::Frost, "-frost"),
-        (Shade::Ghost, "-ghost"),
+        (Shade::Base, ""),
+        (Shade::Text, "-on"),
+        (Shade::Outline, "-edge"),
+        (Shade::Paused, "-ice"),
+        (Shade::Hatch, "-frost"),
+        (Shade::Faint, "-ghost"),
     ];
 }
 
 /// A colour on a light and on a dark ground.
-type Pair = (u32, u32);
+type LightDark = (u32, u32);
 
 /// The fill of each client, what stands on it, and its edge.
-const CLIENTS: [[Pair; 3]; ClientId::MOST] = [
+const CLIENT_COLORS: [[LightDark; 3]; ClientId::MAX] = [
     [(0x1460b8, 0x6cb0ff), (0xffffff, 0x071c36), (0x1460b8, 0x6cb0ff)],
     [(0xf2b01e, 0xf5bb33), (0x2a1c00, 0x2a1c00), (0x8a5a00, 0xffd878)],
     [(0x0b7d68, 0x3fc7a8), (0xffffff, 0x00261e), (0x0b7d68, 0x3fc7a8)],
@@ -102,74 +102,75 @@ const CLIENTS: [[Pair; 3]; ClientId::MOST] = [
     [(0x4d5766, 0xa3aebf), (0xffffff, 0x14161a), (0x4d5766, 0xa3aebf)],
 ];
 
-impl Ink {
+impl ColorRole {
     /// Every ink.
-    pub fn all() -> impl Iterator<Item = Ink> {
+    pub fn all() -> impl Iterator<Item = ColorRole> {
         let plain = [
-            Ink::Paper,
-            Ink::Ink,
-            Ink::Mute,
-            Ink::Line,
-            Ink::Hair,
-            Ink::Soft,
-            Ink::Bad,
-            Ink::OnBad,
-            Ink::BadSoft,
+            ColorRole::Background,
+            ColorRole::Foreground,
+            ColorRole::Muted,
+            ColorRole::Border,
+            ColorRole::Hairline,
+            ColorRole::Surface,
+            ColorRole::Danger,
+            ColorRole::OnDanger,
+            ColorRole::DangerSurface,
         ];
-        let clients = ClientId::first(ClientId::MOST)
-            .flat_map(|client| Shade::ALL.map(|(shade, _)| Ink::Client(client, shade)));
+        let clients = ClientId::first(ClientId::MAX)
+            .flat_map(|client| Shade::ALL.map(|(shade, _)| ColorRole::Client(client, shade)));
         plain.into_iter().chain(clients)
     }
 
     /// What belongs to a client, in its own colour.
-    pub fn of(client: ClientId) -> Ink {
-        Ink::Client(client, Shade::Full)
+    pub fn for_client(client: ClientId) -> ColorRole {
+        ColorRole::Client(client, Shade::Base)
     }
 
     /// The colour.
-    pub fn colour(self, theme: Theme) -> Rgb {
-        let pick = |(light, dark): Pair| match theme {
-            Theme::Light => Rgb::of(light),
-            Theme::Dark => Rgb::of(dark),
+    pub fn color(self, theme: Theme) -> Rgb {
+        let pick = |(light, dark): LightDark| match theme {
+            Theme::Light => Rgb::from_hex(light),
+            Theme::Dark => Rgb::from_hex(dark),
         };
         match self {
-            Ink::Paper => pick((0xffffff, 0x14161a)),
-            Ink::Ink => pick((0x16181d, 0xeef0f3)),
-            Ink::Mute => pick((0x595f69, 0xa6adb8)),
-            Ink::Line => pick((0x8b919b, 0x6a717d)),
-            Ink::Hair => pick((0xd9dce1, 0x383d46)),
-            Ink::Soft => pick((0xf1f2f4, 0x23272e)),
-            Ink::Bad => pick((0xc2122b, 0xff7380)),
-            Ink::OnBad => pick((0xffffff, 0x2b0006)),
-            Ink::BadSoft => pick((0xfbe3e6, 0x45191f)),
-            Ink::Client(client, shade) => {
-                let [full, on, edge] = CLIENTS[client.index()];
-                let pale = |part: i32| pick(full).on(Ink::Paper.colour(theme), part);
+            ColorRole::Background => pick((0xffffff, 0x14161a)),
+            ColorRole::Foreground => pick((0x16181d, 0xeef0f3)),
+            ColorRole::Muted => pick((0x595f69, 0xa6adb8)),
+            ColorRole::Border => pick((0x8b919b, 0x6a717d)),
+            ColorRole::Hairline => pick((0xd9dce1, 0x383d46)),
+            ColorRole::Surface => pick((0xf1f2f4, 0x23272e)),
+            ColorRole::Danger => pick((0xc2122b, 0xff7380)),
+            ColorRole::OnDanger => pick((0xffffff, 0x2b0006)),
+            ColorRole::DangerSurface => pick((0xfbe3e6, 0x45191f)),
+            ColorRole::Client(client, shade) => {
+                let [full, on, edge] = CLIENT_COLORS[client.index()];
+                let pale =
+                    |part: i32| pick(full).blend_over(ColorRole::Background.color(theme), part);
                 match shade {
-                    Shade::Full => pick(full),
-                    Shade::On => pick(on),
-                    Shade::Edge => pick(edge),
-                    Shade::Ice => pale(30),
-                    Shade::Frost => pale(58),
-                    Shade::Ghost => pale(10),
+                    Shade::Base => pick(full),
+                    Shade::Text => pick(on),
+                    Shade::Outline => pick(edge),
+                    Shade::Paused => pale(30),
+                    Shade::Hatch => pale(58),
+                    Shade::Faint => pale(10),
                 }
             }
         }
     }
 
     /// The CSS custom property that holds the colour on the page.
-    pub(crate) fn property(self) -> String {
+    pub(crate) fn css_property(self) -> String {
         let name = match self {
-            Ink::Paper => "paper",
-            Ink::Ink => "ink",
-            Ink::Mute => "mute",
-            Ink::Line => "line",
-            Ink::Hair => "hair",
-            Ink::Soft => "soft",
-            Ink::Bad => "bad",
-            Ink::OnBad => "on-bad",
-            Ink::BadSoft => "bad-soft",
-            Ink::Client(client, shade) => {
+            ColorRole::Background => "paper",
+            ColorRole::Foreground => "ink",
+            ColorRole::Muted => "mute",
+            ColorRole::Border => "line",
+            ColorRole::Hairline => "hair",
+            ColorRole::Surface => "soft",
+            ColorRole::Danger => "bad",
+            ColorRole::OnDanger => "on-bad",
+            ColorRole::DangerSurface => "bad-soft",
+            ColorRole::Client(client, shade) => {
                 let name = Shade::ALL.iter().find(|(other, _)| *other == shade);
                 let letter = client.letter().to_ascii_lowercase();
                 return format!("--{letter}{}", name.map_or("", |(_, name)| name));
@@ -181,12 +182,12 @@ impl Ink {
 
 /// The style sheet that sets the colours of the page and of the pictures in it.
 pub fn style_sheet() -> String {
-    let declaration = |ink: Ink| {
-        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| ink.colour(theme).hex());
+    let declaration = |ink: ColorRole| {
+        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| ink.color(theme).to_hex());
         let value = if light == dark { light } else { format!("light-dark({light}, {dark})") };
-        format!("  {}: {value};\n", ink.property())
+        format!("  {}: {value};\n", ink.css_property())
     };
-    let declarations: String = Ink::all().map(declaration).collect();
+    let declarations: String = ColorRole::all().map(declaration).collect();
     format!(
         "/* Made from crates/view/src/diagram/palette.rs by cargo xtask codegen */\n\
          :root {{\n  color-scheme: light dark;\n{declarations}}}\n\
@@ -215,24 +216,29 @@ mod tests {
 
     #[test]
     fn texts_and_graphics_have_the_contrast_that_wcag_asks_for() {
-        let clients = || ClientId::first(ClientId::MOST);
+        let clients = || ClientId::first(ClientId::MAX);
         let mut texts = vec![
-            (Ink::Ink, Ink::Paper),
-            (Ink::Mute, Ink::Paper),
-            (Ink::Ink, Ink::Soft),
-            (Ink::Bad, Ink::Paper),
-            (Ink::OnBad, Ink::Bad),
+            (ColorRole::Foreground, ColorRole::Background),
+            (ColorRole::Muted, ColorRole::Background),
+            (ColorRole::Foreground, ColorRole::Surface),
+            (ColorRole::Danger, ColorRole::Background),
+            (ColorRole::OnDanger, ColorRole::Danger),
         ];
-        texts.extend(
+        texts.extend(clients().map(|client| {
+            (ColorRole::Client(client, Shade::Text), ColorRole::Client(client, Shade::Base))
+        }));
+        let mut graphics = vec![
+            (ColorRole::Border, ColorRole::Background),
+            (ColorRole::Danger, ColorRole::DangerSurface),
+        ];
+        graphics.extend(
             clients()
-                .map(|client| (Ink::Client(client, Shade::On), Ink::Client(client, Shade::Full))),
+                .map(|client| (ColorRole::Client(client, Shade::Outline), ColorRole::Background)),
         );
-        let mut graphics = vec![(Ink::Line, Ink::Paper), (Ink::Bad, Ink::BadSoft)];
-        graphics.extend(clients().map(|client| (Ink::Client(client, Shade::Edge), Ink::Paper)));
         let pairs = texts.into_iter().map(|pair| (pair, 4.5));
         for ((ink, ground), least) in pairs.chain(graphics.into_iter().map(|pair| (pair, 3.0))) {
             for theme in [Theme::Light, Theme::Dark] {
-                let found = contrast(ink.colour(theme), ground.colour(theme));
+                let found = contrast(ink.color(theme), ground.color(theme));
                 assert!(found >= least, "{ink:?} on {ground:?} in {theme:?}: {found:.2}");
             }
         }

@@ -1,69 +1,69 @@
 //! A question to the reader. The picture stops there and hides the answer.
 
 use locksim_analysis::Run;
-use locksim_analysis::quiz::Puzzle;
-use locksim_model::{Ended, Time, Write};
-use locksim_params::{Quiz, Subject};
+use locksim_analysis::quiz::QuizQuestion;
+use locksim_model::{LockEndReason, Time, Write};
+use locksim_params::{Quiz, QuizSubject};
 
-use super::story::{Gap, Message, Playhead};
-use crate::text::carried;
-use crate::text::quiz::prompt;
+use super::story::{AnswerMask, InFlightMessage, Playhead};
+use crate::text::quiz::prompt_text;
+use crate::text::token_or_version;
 
 /// A question, and the picture for it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Question {
     /// What is asked, and the answer.
-    pub puzzle: Puzzle,
+    pub puzzle: QuizQuestion,
     /// Where the picture stops, and what is asked there.
-    pub moment: Playhead,
+    pub playhead: Playhead,
     /// The run, without what would tell the answer.
-    pub shown: Run,
+    pub redacted_run: Run,
 }
 
 impl Question {
     /// Asks about a run, at the moment that the quiz names, or else at the most interesting one.
     pub fn new(run: &Run, quiz: Quiz) -> Question {
-        let puzzle = Puzzle::new(run, quiz);
-        let message = |write: Write| Message {
+        let puzzle = QuizQuestion::new(run, quiz);
+        let message = |write: Write| InFlightMessage {
             client: write.client,
             is_grant: false,
-            carries: carried(&write, run.setup()),
+            label: token_or_version(&write, run.setup()),
         };
-        let moment = Playhead {
+        let playhead = Playhead {
             now: puzzle.now,
-            beat: 0,
-            caption: prompt(puzzle.prompt),
+            keyframe: 0,
+            caption: prompt_text(puzzle.prompt),
             is_intro: false,
-            tells_loss: false,
-            message: puzzle.flying.map(|write| (message(write), 0.78)),
-            impact: 1.0,
-            gap: Some(Gap { subject: puzzle.subject, from: puzzle.hidden_from }),
+            describes_loss: false,
+            message: puzzle.in_flight_write.map(|write| (message(write), 0.78)),
+            impact_progress: 1.0,
+            mask: Some(AnswerMask { subject: puzzle.subject, from: puzzle.hidden_from }),
         };
-        let shown = match puzzle.subject {
-            Subject::Stored => run.clone(),
-            Subject::Holder => without_lock(run.clone(), puzzle.hidden_from),
+        let redacted_run = match puzzle.subject {
+            QuizSubject::Stored => run.clone(),
+            QuizSubject::Holder => redact_holder(run.clone(), puzzle.hidden_from),
         };
-        Question { puzzle, moment, shown }
+        Question { puzzle, playhead, redacted_run }
     }
 }
 
 /// The run without anything that tells who has the lock from a moment on.
-fn without_lock(mut run: Run, from: Time) -> Run {
-    run.turns.retain(|turn| turn.span.from < from);
-    for turn in &mut run.turns {
+fn redact_holder(mut run: Run, from: Time) -> Run {
+    run.tenures.retain(|turn| turn.span.from < from);
+    for turn in &mut run.tenures {
         turn.span.to = turn.span.to.min(from);
-        turn.lease_over = turn.lease_over.min(from);
+        turn.lease_expired_at = turn.lease_expired_at.min(from);
         // Otherwise, the words about a fault that ended the turn would name the client.
-        turn.why = Some(Ended::Released);
+        turn.end_reason = Some(LockEndReason::Released);
     }
     run.keys.retain(|key| key.span.from < from);
     for key in &mut run.keys {
         key.span.to = key.span.to.min(from);
     }
-    run.held_back.retain(|span| span.from < from);
-    for client in run.clients.iter_mut().chain(&mut run.later) {
-        client.lost = None;
-        client.turn = client.turn.filter(|&turn| turn < run.turns.len());
+    run.lock_delays.retain(|span| span.from < from);
+    for client in run.first_attempts.iter_mut().chain(&mut run.later_attempts) {
+        client.lock_lost_at = None;
+        client.tenure = client.tenure.filter(|&turn| turn < run.tenures.len());
     }
     run.lease_overlap = None;
     run.work_overlaps.clear();
@@ -77,9 +77,9 @@ mod tests {
     use locksim_params::Query;
 
     use super::*;
-    use crate::text::quiz::{answer_name, feedback};
+    use crate::text::quiz::{answer_label, feedback};
 
-    fn asked(link: &str) -> Question {
+    fn parse_question(link: &str) -> Question {
         let query = Query::parse(link).0;
         Question::new(&Run::of(query.run()), query.view.quiz.expect("something is asked"))
     }
@@ -91,8 +91,13 @@ mod tests {
     #[test]
     fn what_will_be_stored_is_asked_while_the_last_write_is_on_its_way() {
         let asked = |link: &str| {
-            let Question { puzzle: Puzzle { answers, right, .. }, moment, .. } = asked(link);
-            (answers.len(), answer_name(right, Subject::Stored), seconds(moment.now) > 8.0)
+            let Question { puzzle: QuizQuestion { choices, correct_answer, .. }, playhead, .. } =
+                parse_question(link);
+            (
+                choices.len(),
+                answer_label(correct_answer, QuizSubject::Stored),
+                seconds(playhead.now) > 8.0,
+            )
         };
         assert_eq!(asked("quiz=stored"), (4, "A’s data".into(), true));
         assert_eq!(asked("storage=fencing&quiz=stored"), (4, "B’s data".into(), true));
@@ -108,9 +113,9 @@ mod tests {
             ("leader&scenario=crash", Answer::Client(ClientId::B)),
             ("leader&scenario=outage&lease=30", Answer::Client(ClientId::A)),
         ] {
-            let question = asked(&format!("quiz=stored&workload={link}"));
+            let question = parse_question(&format!("quiz=stored&workload={link}"));
             assert!(
-                question.puzzle.right == right && question.puzzle.answers.contains(&right),
+                question.puzzle.correct_answer == right && question.puzzle.choices.contains(&right),
                 "{link}"
             );
         }
@@ -119,7 +124,8 @@ mod tests {
     #[test]
     fn the_reader_is_told_right_or_wrong_and_why() {
         let told = |link| {
-            feedback(&asked(link).puzzle, Answer::Client(ClientId::B)).replace('\u{a0}', " ")
+            feedback(&parse_question(link).puzzle, Answer::Client(ClientId::B))
+                .replace('\u{a0}', " ")
         };
         let wrong = "“B’s data” is wrong. The answer is “A’s data”. A saved last, and had not read B’s data.";
         assert_eq!(told("quiz=stored"), wrong);
@@ -132,14 +138,18 @@ mod tests {
 
     #[test]
     fn who_has_the_lock_is_asked_when_somebody_wakes_up_without_it() {
-        let Question { puzzle: Puzzle { answers, right, .. }, moment, shown, .. } =
-            asked("quiz=holder");
-        assert_eq!(answers.len(), 3);
-        assert_eq!(right, Answer::Nobody);
-        assert!(seconds(moment.now) > 8.0);
-        assert_eq!(shown.turns.len(), 1);
-        let at = asked("quiz=holder~5.8");
-        assert_eq!(at.puzzle.right.word(Subject::Holder), "B");
-        assert_eq!(seconds(at.moment.now), 5.8);
+        let Question {
+            puzzle: QuizQuestion { choices, correct_answer, .. },
+            playhead,
+            redacted_run,
+            ..
+        } = parse_question("quiz=holder");
+        assert_eq!(choices.len(), 3);
+        assert_eq!(correct_answer, Answer::Nobody);
+        assert!(seconds(playhead.now) > 8.0);
+        assert_eq!(redacted_run.tenures.len(), 1);
+        let at = parse_question("quiz=holder~5.8");
+        assert_eq!(at.puzzle.correct_answer.keyword(QuizSubject::Holder), "B");
+        assert_eq!(seconds(at.playhead.now), 5.8);
     }
 }

@@ -4,18 +4,18 @@ use std::sync::OnceLock;
 
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain, explain_within};
-use locksim_model::{Budget, Duration, Time};
+use locksim_model::{Duration, StepBudget, Time};
 use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
 
 use super::axis;
 use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
-use super::timeline::{Form, Handle, Picture, View, draw, handles, has_same_clients};
-use crate::text::{Verdict, veiled_verdict, verdict};
+use super::timeline::{Diagram, DrawOptions, Handle, Layout, draw, handles, has_same_clients};
+use crate::text::{Verdict, client_view_verdict, verdict};
 
 /// How many steps all the runs behind a quick verdict take at most. They keep no events.
-const QUICK_VERDICT: u64 = 100_000;
+const QUICK_VERDICT_MAX_STEPS: u64 = 100_000;
 
 /// A run, its story and its end.
 pub struct Scene {
@@ -26,114 +26,116 @@ pub struct Scene {
     /// What became of the data.
     pub verdict: Verdict,
     /// The run that it is compared with.
-    pub other: Option<Run>,
+    pub compared: Option<Run>,
     /// Where it is shown.
-    pub place: Place,
+    pub placement: Placement,
 }
 
 /// All of a link that its scene depends on.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Runs {
+pub struct SceneSpec {
     /// The run itself.
-    pub own: Resolved,
+    pub primary: Resolved,
     /// The run that it is compared with.
-    pub other: Option<Resolved>,
+    pub compared: Option<Resolved>,
     /// Whether only what A knows is shown.
-    pub is_veiled: bool,
+    pub is_client_view: bool,
 }
 
-impl Runs {
+impl SceneSpec {
     /// Those of a link.
-    pub fn of(query: &ResolvedQuery) -> Runs {
-        let is_veiled = query.view.is_veiled();
+    pub fn of(query: &ResolvedQuery) -> SceneSpec {
+        let is_client_view = query.view.is_client_view();
         // The other run could give away the answer to a question, or what is behind the veil.
-        let other = query.compared().filter(|_| query.view.quiz.is_none() && !is_veiled);
-        Runs { own: *query.run(), other: other.copied(), is_veiled }
+        let other = query.compared().filter(|_| query.view.quiz.is_none() && !is_client_view);
+        SceneSpec { primary: *query.run(), compared: other.copied(), is_client_view }
     }
 
     /// What is shown of the run. Behind the veil, nothing is made from the rest.
-    pub(super) fn shown(&self, run: Run) -> Run {
-        if self.is_veiled { run.veiled() } else { run }
+    pub(super) fn apply_client_view(&self, run: Run) -> Run {
+        if self.is_client_view { run.client_view() } else { run }
     }
 
     /// The link that has all that the verdict depends on.
-    pub fn link(&self) -> String {
-        let mut query = Query::from(*self.own.params());
-        query.view.veil = self.is_veiled;
+    pub fn query_string(&self) -> String {
+        let mut query = Query::from(*self.primary.params());
+        query.view.client_view = self.is_client_view;
         query.print()
     }
 
     /// The verdict on the run. With a long run, that can take seconds.
     pub fn verdict(&self) -> Verdict {
-        full_verdict(&self.shown(Run::of(&self.own)))
+        full_verdict(&self.apply_client_view(Run::of(&self.primary)))
     }
 }
 
 fn full_verdict(run: &Run) -> Verdict {
-    if run.is_veiled { veiled_verdict(run) } else { verdict(run, &explain(run)) }
+    if run.is_client_view { client_view_verdict(run) } else { verdict(run, &explain(run)) }
 }
 
 /// The verdict on a run, unless a reader would notice the wait for it.
 pub fn quick_verdict(run: &Run) -> Option<Verdict> {
-    match run.is_veiled {
-        true => Some(veiled_verdict(run)),
-        false => Some(verdict(run, &explain_within(run, &Budget::of(QUICK_VERDICT))?)),
+    match run.is_client_view {
+        true => Some(client_view_verdict(run)),
+        false => {
+            Some(verdict(run, &explain_within(run, &StepBudget::of(QUICK_VERDICT_MAX_STEPS))?))
+        }
     }
 }
 
 /// Where a run is shown, which decides how much room its picture has.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Place {
+pub enum Placement {
     /// On the simulator's own page.
     #[default]
     Page,
     /// As a figure in another page.
     Embedded,
     /// Beside a text.
-    Beside,
+    Sidebar,
 }
 
 /// How a page shows a scene.
 #[derive(Clone, Copy)]
-pub struct Shown<'a> {
+pub struct SceneOptions<'a> {
     /// The width of the picture, in pixels.
     pub width: f64,
     /// Its axis, unless an end is being pulled.
     pub axis: &'a TimeAxis,
     /// The moment of the story; nothing, if the whole run is shown at rest.
-    pub moment: Option<&'a Playhead>,
+    pub playhead: Option<&'a Playhead>,
     /// Whether the ends of lease and fault can be pulled.
     pub has_handles: bool,
     /// The one that is being pulled.
-    pub held: Option<&'a Held>,
+    pub drag: Option<&'a HandleDrag>,
     /// With which lengths of its fault the run loses data. They are marked while an end is pulled.
-    pub losses: &'a [Interval],
+    pub loss_intervals: &'a [Interval],
     /// The first moment at which the run and the one below it differ.
-    pub difference: Option<Time>,
+    pub diverges_at: Option<Time>,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> SceneOptions<'a> {
     /// The whole run, in which nothing can be pulled.
-    pub fn at_rest(width: f64, axis: &'a TimeAxis) -> Shown<'a> {
-        Shown {
+    pub fn new(width: f64, axis: &'a TimeAxis) -> SceneOptions<'a> {
+        SceneOptions {
             width,
             axis,
-            moment: None,
+            playhead: None,
             has_handles: false,
-            held: None,
-            losses: &[],
-            difference: None,
+            drag: None,
+            loss_intervals: &[],
+            diverges_at: None,
         }
     }
 }
 
 /// An end that a reader is pulling.
 #[derive(Clone)]
-pub struct Held {
+pub struct HandleDrag {
     /// The end, as it was when it was taken.
     pub handle: Handle,
     /// The length that it stands for now.
-    pub length: Duration,
+    pub duration: Duration,
     /// The axis, which holds still meanwhile.
     pub axis: TimeAxis,
 }
@@ -141,19 +143,24 @@ pub struct Held {
 impl Scene {
     /// A run alone, on the page.
     pub fn new(run: Resolved) -> Scene {
-        Scene::of(&run.into(), Place::Page)
+        Scene::of(&run.into(), Placement::Page)
     }
 
     /// The scene of a link, however long that takes.
-    pub fn of(query: &ResolvedQuery, place: Place) -> Scene {
-        let runs = Runs::of(query);
-        let run = runs.shown(Run::of(&runs.own));
+    pub fn of(query: &ResolvedQuery, place: Placement) -> Scene {
+        let runs = SceneSpec::of(query);
+        let run = runs.apply_client_view(Run::of(&runs.primary));
         let verdict = full_verdict(&run);
-        Scene::told(run, verdict, runs.other.as_ref().map(Run::of), place)
+        Scene::from_parts(run, verdict, runs.compared.as_ref().map(Run::of), place)
     }
 
-    pub(super) fn told(run: Run, verdict: Verdict, other: Option<Run>, place: Place) -> Scene {
-        Scene { story: OnceLock::new(), run, verdict, other, place }
+    pub(super) fn from_parts(
+        run: Run,
+        verdict: Verdict,
+        compared: Option<Run>,
+        placement: Placement,
+    ) -> Scene {
+        Scene { story: OnceLock::new(), run, verdict, compared, placement }
     }
 
     /// How the run is told. Picture and verdict do not wait for that, nor for its code.
@@ -162,24 +169,26 @@ impl Scene {
     }
 
     /// The form of the picture. Each of two pictures is lower than a single one.
-    fn form(&self, width: f64) -> Form {
+    fn layout(&self, width: f64) -> Layout {
         let has_two = |other: &Run| !has_same_clients(&self.run, other);
-        match self.place {
-            Place::Beside => Form::Thin,
-            Place::Page if !self.other.as_ref().is_some_and(has_two) => Form::on_page(width),
-            Place::Page | Place::Embedded => Form::embedded(width),
+        match self.placement {
+            Placement::Sidebar => Layout::Sidebar,
+            Placement::Page if !self.compared.as_ref().is_some_and(has_two) => {
+                Layout::for_page(width)
+            }
+            Placement::Page | Placement::Embedded => Layout::for_embed(width),
         }
     }
 
     /// The axis of the picture on a page, while nothing is pulled.
     pub fn axis(&self, width: f64) -> TimeAxis {
-        self.axis_with(&[], width)
+        self.shared_axis(&[], width)
     }
 
     /// The same, on one scale with other runs.
-    pub fn axis_with(&self, peers: &[Run], width: f64) -> TimeAxis {
-        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.other).chain(peers).collect();
-        axis(&runs, width, self.form(width))
+    pub fn shared_axis(&self, peers: &[Run], width: f64) -> TimeAxis {
+        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.compared).chain(peers).collect();
+        axis(&runs, width, self.layout(width))
     }
 
     /// Whether the picture should keep the scale of an earlier run. It does if only the lease or
@@ -187,52 +196,55 @@ impl Scene {
     pub fn keeps_scale_of(&self, earlier: &Run) -> bool {
         let Params { lease, pause, .. } = *self.run.params();
         let length = |run: &Run| run.end.since(Time::ZERO);
-        !self.run.is_veiled
+        !self.run.is_client_view
             && *self.run.params() == Params { lease, pause, ..*earlier.params() }
             && length(earlier) <= length(&self.run) * 4
     }
 
     /// The picture on a page, at a moment of the story or at rest.
-    pub fn picture(&self, shown: Shown) -> Picture {
-        let losses = shown.held.map(|held| self.losses_at(shown.losses, held)).unwrap_or_default();
-        let view = View {
-            other: self.other.as_ref(),
-            difference: shown.difference.filter(|_| self.other.is_some()),
-            axis: Some(shown.held.map_or(shown.axis, |held| &held.axis)),
-            moment: shown.moment,
+    pub fn diagram(&self, shown: SceneOptions) -> Diagram {
+        let losses =
+            shown.drag.map(|held| self.loss_times(shown.loss_intervals, held)).unwrap_or_default();
+        let view = DrawOptions {
+            compared: self.compared.as_ref(),
+            diverges_at: shown.diverges_at.filter(|_| self.compared.is_some()),
+            axis: Some(shown.drag.map_or(shown.axis, |held| &held.axis)),
+            playhead: shown.playhead,
             has_handles: shown.has_handles,
-            held: shown.held.map(|held| (held.handle, held.length)),
-            losses: &losses,
-            ..View::still(shown.width, self.form(shown.width))
+            drag: shown.drag.map(|held| (held.handle, held.duration)),
+            loss_intervals: &losses,
+            ..DrawOptions::new(shown.width, self.layout(shown.width))
         };
         draw(&self.run, &view)
     }
 
     /// The whole run as a picture in which nothing can be pulled.
-    pub fn still(&self, width: f64) -> Picture {
+    pub fn static_diagram(&self, width: f64) -> Diagram {
         let axis = self.axis(width);
-        let (axis, other) = (Some(&axis), self.other.as_ref());
-        let still = View::still(width, self.form(width));
-        draw(&self.run, &View { axis, other, ..still })
+        let (axis, compared) = (Some(&axis), self.compared.as_ref());
+        let still = DrawOptions::new(width, self.layout(width));
+        draw(&self.run, &DrawOptions { axis, compared, ..still })
     }
 
     /// The whole run, or with a quiz the picture for its question.
-    pub fn still_or_asked(&self, quiz: Option<Quiz>, width: f64) -> Picture {
+    pub fn static_or_quiz_diagram(&self, quiz: Option<Quiz>, width: f64) -> Diagram {
         match quiz {
-            Some(quiz) => self.asked(&Question::new(&self.run, quiz), width, &self.axis(width)),
-            None => self.still(width),
+            Some(quiz) => {
+                self.quiz_diagram(&Question::new(&self.run, quiz), width, &self.axis(width))
+            }
+            None => self.static_diagram(width),
         }
     }
 
     /// The picture for a question, without anything that tells the answer.
-    pub fn asked(&self, question: &Question, width: f64, axis: &TimeAxis) -> Picture {
-        let still = View::still(width, self.form(width));
-        let moment = Some(&question.moment);
-        draw(&question.shown, &View { axis: Some(axis), moment, ..still })
+    pub fn quiz_diagram(&self, question: &Question, width: f64, axis: &TimeAxis) -> Diagram {
+        let still = DrawOptions::new(width, self.layout(width));
+        let playhead = Some(&question.playhead);
+        draw(&question.redacted_run, &DrawOptions { axis: Some(axis), playhead, ..still })
     }
 
     /// The moments of the run at which data is lost if the fault ends there.
-    fn losses_at(&self, losses: &[Interval], held: &Held) -> Vec<Interval> {
+    fn loss_times(&self, losses: &[Interval], held: &HandleDrag) -> Vec<Interval> {
         let pulled = Some(held.handle).filter(Handle::is_fault);
         let fault = pulled.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
         let Some(begin) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
@@ -243,8 +255,8 @@ impl Scene {
     }
 
     /// The picture in words, for those who cannot see it.
-    pub fn spoken(&self) -> String {
-        let captions = self.story().beats.iter().skip(1).map(|beat| beat.caption.as_str());
+    pub fn alt_text(&self) -> String {
+        let captions = self.story().keyframes.iter().skip(1).map(|beat| beat.caption.as_str());
         let captions: Vec<&str> = captions.collect();
         format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
     }

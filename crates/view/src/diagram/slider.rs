@@ -6,7 +6,7 @@ use locksim_model::Duration;
 
 /// The length to which a key moves a slider: a step or a page away, or to a limit. `None` for other
 /// keys.
-pub fn slide(
+pub fn step_by_key(
     key: &str,
     now: Duration,
     [step, page]: [Duration; 2],
@@ -21,11 +21,15 @@ pub fn slide(
         "End" => *limits.end(),
         _ => return None,
     };
-    Some(nearest(to, step, limits))
+    Some(snap_to_step(to, step, limits))
 }
 
 /// Rounds a length to a multiple of `step`, within the limits.
-pub fn nearest(length: Duration, step: Duration, limits: &RangeInclusive<Duration>) -> Duration {
+pub fn snap_to_step(
+    length: Duration,
+    step: Duration,
+    limits: &RangeInclusive<Duration>,
+) -> Duration {
     let (least, most) = (*limits.start(), *limits.end());
     let step = step.max(Duration::from_micros(1));
     let steps = (length + step / 2).as_micros() / step.as_micros();

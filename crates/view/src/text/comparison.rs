@@ -2,32 +2,34 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::comparison::Difference;
-use locksim_model::{Fault, FaultList, Policy};
+use locksim_model::{Fault, FaultList, StorageCheckKind};
 use locksim_params::faults::print_fault;
-use locksim_params::{Against, Query, Resolved, ResolvedQuery, Value, other_check, schema};
+use locksim_params::{
+    ComparisonTarget, Query, Resolved, ResolvedQuery, Value, alternative_policy, schema,
+};
 
-use super::log::log;
-use super::names::{instant, policy_name, service_name, unbroken};
+use super::log::step_log;
+use super::names::{format_instant, nowrap_duration, policy_name, service_name};
 use super::settings;
 
 /// A name for each of two runs that says in what it differs from the other.
-pub fn names(this: &Resolved, that: &Resolved) -> [String; 2] {
-    [name(this, that), name(that, this)]
+pub fn run_labels(this: &Resolved, that: &Resolved) -> [String; 2] {
+    [run_label(this, that), run_label(that, this)]
 }
 
 /// The settings in which a run differs from another, without those that make no difference to it.
-fn name(this: &Resolved, that: &Resolved) -> String {
+fn run_label(this: &Resolved, that: &Resolved) -> String {
     let [own, other] = [this, that].map(|it| Query::from(*it.params()));
-    let parts = other.differences(&own).filter_map(|key| {
+    let parts = other.differing_keys(&own).filter_map(|key| {
         let value = match [this, that].map(|it| it.params().get(key)) {
-            [Value::Faults(these), Value::Faults(those)] => faults(&these, &those),
+            [Value::Faults(these), Value::Faults(those)] => describe_fault_diff(&these, &those),
             _ if key == &schema::LIBRARY => {
                 return Some(format!(
                     "Library: {}",
                     this.params().library().map_or("none", |it| it.name)
                 ));
             }
-            _ => settings::value(key, this),
+            _ => settings::format_value(key, this),
         };
         Some([key.label?, ": ", &value].concat())
     });
@@ -37,7 +39,7 @@ fn name(this: &Resolved, that: &Resolved) -> String {
 
 /// The faults that only this run has. If there are none, those that only the other run has, after
 /// "without".
-fn faults(these: &FaultList, those: &FaultList) -> String {
+fn describe_fault_diff(these: &FaultList, those: &FaultList) -> String {
     let only = |these: &FaultList, those: &FaultList| {
         let is_missing = |fault: &&Fault| !those.iter().any(|other| other == *fault);
         let missing: Vec<String> = these.iter().filter(is_missing).map(print_fault).collect();
@@ -51,13 +53,13 @@ fn faults(these: &FaultList, those: &FaultList) -> String {
 }
 
 /// The names of the two runs, by their places on the page.
-const PLACES: [&str; 2] = ["Above", "Below"];
+const POSITION_LABELS: [&str; 2] = ["Above", "Below"];
 
 /// Says when two runs part, and what each of them does then.
-pub fn parting(difference: Difference, runs: [&Run; 2]) -> String {
-    let mut told = format!("They part at {}.", unbroken(&instant(difference.at)));
-    for ((place, step), run) in PLACES.iter().zip(difference.steps).zip(runs) {
-        let line = log(run).into_iter().find(|line| Some(line.number) == step);
+pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
+    let mut told = format!("They part at {}.", nowrap_duration(&format_instant(difference.at)));
+    for ((place, step), run) in POSITION_LABELS.iter().zip(difference.steps).zip(runs) {
+        let line = step_log(run).into_iter().find(|line| Some(line.number) == step);
         let text = line.map_or("Nothing more happens.".into(), |line| line.text);
         told += &format!(" {place}: {text}");
     }
@@ -65,24 +67,24 @@ pub fn parting(difference: Difference, runs: [&Run; 2]) -> String {
 }
 
 /// The lower run in words that follow "below".
-pub fn against_name(against: Against, query: &ResolvedQuery) -> String {
+pub fn comparison_label(against: ComparisonTarget, query: &ResolvedQuery) -> String {
     match against {
-        Against::Check => check_name(query),
-        Against::Service(service) => {
-            let (own, other) = (query.run().params(), against.beside(query, None).other());
+        ComparisonTarget::StorageCheck => other_check_label(query),
+        ComparisonTarget::Service(service) => {
+            let (own, other) = (query.run().params(), against.apply(query, None).compared_query());
             // Another service may not have what the storage checks.
             let lacks = other.is_some_and(|other| other.params.storage != own.storage);
             let check = if lacks { ", and without a check" } else { "" };
             format!("with {}{check}", service_name(service))
         }
-        Against::Before => "before your last change".into(),
+        ComparisonTarget::Previous => "before your last change".into(),
     }
 }
 
 /// The same with another check, in words that follow "the same".
-pub fn check_name(query: &ResolvedQuery) -> String {
-    match other_check(query.run().params()) {
-        Policy::Any => "without a check".into(),
+pub fn other_check_label(query: &ResolvedQuery) -> String {
+    match alternative_policy(query.run().params()) {
+        StorageCheckKind::Unchecked => "without a check".into(),
         check => format!("with {}", policy_name(check)),
     }
 }
@@ -91,10 +93,10 @@ pub fn check_name(query: &ResolvedQuery) -> String {
 mod tests {
     use super::*;
 
-    fn named(link: &str) -> [String; 2] {
+    fn labels_for(link: &str) -> [String; 2] {
         let (query, notices) = Query::parse(link);
         assert_eq!(notices, [], "{link}");
-        names(query.run(), query.compared().expect("there is another run"))
+        run_labels(query.run(), query.compared().expect("there is another run"))
     }
 
     #[test]
@@ -133,15 +135,15 @@ mod tests {
                 "Clients ask for the lock: A at 0 s, B at 1 s",
             ),
         ] {
-            assert_eq!(named(link), [this, that], "{link}");
+            assert_eq!(labels_for(link), [this, that], "{link}");
         }
     }
 
     #[test]
     fn a_service_without_tokens_is_compared_with_versions() {
         let redlock = Query::parse("service=redlock").0;
-        assert_eq!(check_name(&redlock), "with versions");
-        assert_eq!(check_name(&ResolvedQuery::default()), "with fencing tokens");
-        assert_eq!(check_name(&Query::parse("storage=fencing").0), "without a check");
+        assert_eq!(other_check_label(&redlock), "with versions");
+        assert_eq!(other_check_label(&ResolvedQuery::default()), "with fencing tokens");
+        assert_eq!(other_check_label(&Query::parse("storage=fencing").0), "without a check");
     }
 }

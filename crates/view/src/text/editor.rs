@@ -1,13 +1,13 @@
 //! The words of the panel that changes faults.
 
-use locksim_analysis::editor::{FaultTimes, offered};
+use locksim_analysis::editor::{FaultTimes, available_faults};
 use locksim_model::{Anchor, ClientId, Fault, Node, Setup, Time};
 
-use super::faults::fault_choice;
-use super::phrases::seconds;
+use super::faults::fault_option_label;
+use super::phrases::format_duration;
 
 /// The name of a client or a server, for the beginning of a sentence.
-pub fn victim_name(who: Node, setup: &Setup) -> String {
+pub fn target_name(who: Node, setup: &Setup) -> String {
     match who {
         Node::Client(client) => client.to_string(),
         Node::Server(server) if setup.servers() > 1 => {
@@ -19,12 +19,12 @@ pub fn victim_name(who: Node, setup: &Setup) -> String {
 }
 
 /// All faults that can happen to a client or a server, in words that follow its name.
-pub fn what_happens(who: Node, times: &FaultTimes) -> Vec<String> {
-    offered(who, times).iter().map(fault_choice).collect()
+pub fn fault_option_labels(who: Node, times: &FaultTimes) -> Vec<String> {
+    available_faults(who, times).iter().map(fault_option_label).collect()
 }
 
 /// The words for a point of a client's job at which a fault begins. Without one, a time follows.
-pub fn beginning_name(beginning: Option<(ClientId, Anchor)>) -> String {
+pub fn anchor_label(beginning: Option<(ClientId, Anchor)>) -> String {
     match beginning {
         None => "at".into(),
         Some((client, Anchor::Acquired)) => format!("as soon as {client} has the lock"),
@@ -35,7 +35,7 @@ pub fn beginning_name(beginning: Option<(ClientId, Anchor)>) -> String {
 }
 
 /// What a press on the picture would add at a moment.
-pub fn press_hint(fault: &Fault, at: Time, setup: &Setup) -> String {
-    let who = victim_name(fault.target.victim(), setup);
-    format!("{who} {} at {}", fault_choice(fault), seconds(at.since(Time::ZERO)))
+pub fn click_hint(fault: &Fault, at: Time, setup: &Setup) -> String {
+    let who = target_name(fault.target.affected_node(), setup);
+    format!("{who} {} at {}", fault_option_label(fault), format_duration(at.since(Time::ZERO)))
 }

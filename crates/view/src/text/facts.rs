@@ -2,34 +2,34 @@
 
 use locksim_model::{Amount, Proof, Property, Trace};
 
-use super::log::Line;
-use super::names::{exact, list};
+use super::log::LogLine;
+use super::names::{format_exact, join_with_and};
 
 /// The facts, one sentence each, the worst first.
-pub fn facts(trace: &Trace, lines: &[Line]) -> Vec<String> {
+pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {
     let mut facts: Vec<String> =
-        trace.proofs().iter().map(|proof| fact(trace, lines, proof)).collect();
-    if Property::MissedJob.is_in(&trace.outcome) {
-        facts.push(amount(Property::MissedJob, trace) + ".");
+        trace.proofs().iter().map(|proof| describe_proof(trace, lines, proof)).collect();
+    if Property::MissedJob.occurred_in(&trace.outcome) {
+        facts.push(describe_amount(Property::MissedJob, trace) + ".");
     }
     let waits = trace.outcome.waits.iter().map(|(client, wait)| {
-        let wait = exact(*wait);
+        let wait = format_exact(*wait);
         [&client.to_string(), " for ", &wait].concat()
     });
     let waits: Vec<String> = waits.collect();
     if !waits.is_empty() {
-        facts.push(["Waited for the lock: ", &list(&waits), "."].concat());
+        facts.push(["Waited for the lock: ", &join_with_and(&waits), "."].concat());
     }
     facts
 }
 
 /// What went wrong, in words that follow "Can it happen that".
 pub fn property_clause(property: Property) -> &'static str {
-    property_words(property).0
+    property_text(property).0
 }
 
 /// The clause for a property, and the heading of its amount.
-fn property_words(property: Property) -> (&'static str, &'static str) {
+fn property_text(property: Property) -> (&'static str, &'static str) {
     match property {
         Property::LostUpdate => ("data is lost", "Writes that replaced unread data"),
         Property::Overwritten => {
@@ -52,31 +52,31 @@ fn property_words(property: Property) -> (&'static str, &'static str) {
             "Two clients believed to hold the lock",
         ),
         Property::HeldByDead => ("a dead client holds the lock", "A dead client held the lock"),
-        Property::LateRefusal => ("a late write is refused", "Late writes refused"),
+        Property::LateRejection => ("a late write is refused", "Late writes refused"),
         Property::Conflict => ("a write in time is refused", "Writes refused that were not late"),
         Property::Fenced => ("a token or a key is refused", "Writes refused for a token or a key"),
     }
 }
 
-fn amount(property: Property, trace: &Trace) -> String {
-    let (_, heading) = property_words(property);
+fn describe_amount(property: Property, trace: &Trace) -> String {
+    let (_, heading) = property_text(property);
     match property.amount(&trace.outcome) {
         Amount::Count(count) => format!("{heading}: {count}"),
-        Amount::Length(length) => format!("{heading} for {}", exact(length)),
+        Amount::Duration(length) => format!("{heading} for {}", format_exact(length)),
     }
 }
 
-fn fact(trace: &Trace, lines: &[Line], Proof { property, events }: &Proof) -> String {
-    let what = amount(*property, trace);
-    let mut steps: Vec<String> = events.iter().map(|event| step(lines, *event)).collect();
+fn describe_proof(trace: &Trace, lines: &[LogLine], Proof { property, events }: &Proof) -> String {
+    let what = describe_amount(*property, trace);
+    let mut steps: Vec<String> = events.iter().map(|event| step_number(lines, *event)).collect();
     steps.dedup();
     let word = if steps.len() == 1 { " (step " } else { " (steps " };
-    [&what, word, &list(&steps), ")."].concat()
+    [&what, word, &join_with_and(&steps), ")."].concat()
 }
 
 /// The number of the step that tells of an event: its own, or else the last one before it.
-fn step(lines: &[Line], event: usize) -> String {
-    let after = lines.partition_point(|line| line.event <= event);
+fn step_number(lines: &[LogLine], event: usize) -> String {
+    let after = lines.partition_point(|line| line.event_index <= event);
     let told = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());
     told.map(|line| line.number.to_string()).unwrap_or_default()
 }

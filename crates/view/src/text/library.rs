@@ -2,30 +2,30 @@
 
 use locksim_model::FaultKind;
 use locksim_params::Resolved;
-use locksim_params::library::{BrokenRule, Relation};
+use locksim_params::library::{Relation, RuleViolation};
 
-use super::names::exact;
-use super::settings::statement;
+use super::names::format_exact;
+use super::settings::describe_setting;
 
 /// What a reader gets to copy.
 #[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
-pub struct Printed {
+pub struct LibraryConfig {
     /// Code, or else a line for each setting.
     pub text: String,
     /// Whether that was run, and with which version.
-    pub origin: String,
+    pub provenance: String,
     /// Whether it is code that was run.
     pub is_code: bool,
 }
 
 /// The settings of a run for its library. `None` without a library.
-pub fn printed(run: &Resolved) -> Option<Printed> {
+pub fn library_config(run: &Resolved) -> Option<LibraryConfig> {
     let params = run.params();
     let library = params.library()?;
     let (name, version) = (library.name, library.version);
     if let Some(snippet) = params.snippet() {
-        let origin = format!("We ran this code with {name} {version}, with other numbers.");
-        return Some(Printed { text: snippet.code, origin, is_code: true });
+        let provenance = format!("We ran this code with {name} {version}, with other numbers.");
+        return Some(LibraryConfig { text: snippet.code, provenance, is_code: true });
     }
     let fields = library.fields.iter().filter(|field| field.applies(params)).map(|field| {
         let value = field.print(params);
@@ -33,21 +33,22 @@ pub fn printed(run: &Resolved) -> Option<Printed> {
         let unit = if is_number { field.unit.symbol() } else { "" };
         format!("{}: {value} {unit}", field.name).trim_end().into()
     });
-    let duties = params.own_duties().map(|key| format!("Also: {}.", statement(key, run)));
-    let origin = match library.program() {
+    let duties =
+        params.application_level_keys().map(|key| format!("Also: {}.", describe_setting(key, run)));
+    let provenance = match library.example_client() {
         Some(_) => {
             "We did not run this combination of settings, so there is no code for it.".into()
         }
         None => format!("We did not run {name}. All that we say about it is from its source."),
     };
     let text = fields.chain(duties).collect::<Vec<String>>().join("\n");
-    Some(Printed { text, origin, is_code: false })
+    Some(LibraryConfig { text, provenance, is_code: false })
 }
 
 /// Why the library would not accept these settings, if it would not.
-pub fn why_refused(run: &Resolved) -> Option<String> {
-    let BrokenRule { library, field, relation, value, bound, bound_name } =
-        run.params().broken_rule()?;
+pub fn validation_error(run: &Resolved) -> Option<String> {
+    let RuleViolation { library, field, relation, value, bound, bound_name } =
+        run.params().rule_violation()?;
     let relation = match relation {
         Relation::Below => "must be below",
         Relation::AtMost => "must not be above",
@@ -55,10 +56,11 @@ pub fn why_refused(run: &Resolved) -> Option<String> {
         Relation::Above => "must be above",
     };
     let bound = match bound_name {
-        None => exact(bound),
-        Some(name) => format!("{name}, {}", exact(bound)),
+        None => format_exact(bound),
+        Some(name) => format!("{name}, {}", format_exact(bound)),
     };
-    let verb = if library.adjusts { "adjusts its settings with" } else { "refuses" };
+    let verb =
+        if library.adjusts_invalid_settings { "adjusts its settings with" } else { "refuses" };
     Some(format!(
         "{} {verb} {}={value}: {} {relation} {bound}.",
         library.name, field.key.name, field.name
@@ -66,20 +68,20 @@ pub fn why_refused(run: &Resolved) -> Option<String> {
 }
 
 /// When a message came, by the first fault of its run.
-pub fn cause_name(fault: Option<FaultKind>) -> &'static str {
+pub fn message_trigger(fault: Option<FaultKind>) -> &'static str {
     match fault {
         None => "without any fault",
         Some(FaultKind::Pause | FaultKind::Hang) => "after a freeze",
-        Some(FaultKind::Crash | FaultKind::Stop) => "after the holder had ended",
+        Some(FaultKind::Crash | FaultKind::Shutdown) => "after the holder had ended",
         Some(FaultKind::Outage) => "when requests hung",
-        Some(FaultKind::Refuse) => "when requests were refused",
-        Some(FaultKind::Forget | FaultKind::Restart) => "after a restart of the server",
-        Some(FaultKind::Partition | FaultKind::Delay | FaultKind::Lose) => {
+        Some(FaultKind::RefusingOutage) => "when requests were refused",
+        Some(FaultKind::StateLossOutage | FaultKind::Restart) => "after a restart of the server",
+        Some(FaultKind::Partition | FaultKind::Delay | FaultKind::MessageLoss) => {
             "when a client was cut off"
         }
-        Some(FaultKind::Failover | FaultKind::Split) => "after a failover",
-        Some(FaultKind::Jump | FaultKind::Back) => "with a wrong clock",
+        Some(FaultKind::Failover | FaultKind::SplitBrain) => "after a failover",
+        Some(FaultKind::ClockJump | FaultKind::ClockRollback) => "with a wrong clock",
         Some(FaultKind::Revoke) => "after a forced unlock",
-        Some(FaultKind::Leak) => "after a release that failed",
+        Some(FaultKind::ReleaseFailure) => "after a release that failed",
     }
 }

@@ -1,17 +1,17 @@
 //! The limits in words.
 
 use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit};
-use locksim_model::{Duration, OutageForm, Policy, Setup};
+use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
 
-use super::names::{exact, unbroken};
-use super::services::service_words;
+use super::names::{format_exact, nowrap_duration};
+use super::services::service_text;
 
 /// What all limits assume.
 pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client takes the \
     lock once. After a crash, the next client keeps asking, and is not busy with a job of its own.";
 
 /// One answer in the table of limits.
-pub struct Row {
+pub struct LimitRow {
     /// What is asked.
     pub question: &'static str,
     /// The answer. A length is rounded to its safe side.
@@ -20,9 +20,9 @@ pub struct Row {
     pub witness: Option<Setup>,
 }
 
-fn answer(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
+fn format_limit(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
     match limit.duration {
-        Ok(length) => length_of(round(length)),
+        Ok(length) => format_exact_nowrap(round(length)),
         Err(NoLimit::Unbounded) => unbounded.into(),
         Err(NoLimit::Impossible) => "none".into(),
         Err(NoLimit::Unknown) => "not known".into(),
@@ -30,11 +30,11 @@ fn answer(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> Str
 }
 
 /// A form of outage, as a condition.
-pub fn condition(form: OutageForm) -> &'static str {
+pub fn outage_condition(form: OutageMode) -> &'static str {
     match form {
-        OutageForm::Hang => "if requests hang",
-        OutageForm::Refuse => "if requests are refused",
-        OutageForm::Forget => "if the service restarts",
+        OutageMode::Hang => "if requests hang",
+        OutageMode::Refuse => "if requests are refused",
+        OutageMode::LoseState => "if the service restarts",
     }
 }
 
@@ -48,38 +48,38 @@ fn precision(length: Duration) -> Duration {
 }
 
 /// Rounds a duration down to at most two units.
-pub fn floor(length: Duration) -> Duration {
+pub fn round_down(length: Duration) -> Duration {
     precision(length) * (length.as_millis() / precision(length).as_millis())
 }
 
 /// Rounds a duration up to at most two units.
-pub fn ceiling(length: Duration) -> Duration {
+pub fn round_up(length: Duration) -> Duration {
     length.round_up(precision(length))
 }
 
 /// A length as it is, in which no line breaks before a unit.
-pub fn length_of(length: Duration) -> String {
-    unbroken(&exact(length))
+pub fn format_exact_nowrap(length: Duration) -> String {
+    nowrap_duration(&format_exact(length))
 }
 
 /// What a reader has to know about the limits of a lock, besides [`ASSUMPTIONS`].
 pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
     let replication = "The check in a transaction assumes synchronous replication. A replica that lags can lose commits.";
     let of_service =
-        service_words(lock.service.kind()).limits.filter(|_| !lock.profile().is_pooled());
+        service_text(lock.service.kind()).limits_caveat.filter(|_| !lock.profile().is_pooled());
     of_service
         .into_iter()
-        .chain((lock.check.policy() == Policy::Transaction).then_some(replication))
+        .chain((lock.check.kind() == StorageCheckKind::Transaction).then_some(replication))
 }
 
 /// Returns the table of limits for a lock.
-pub fn rows(limits: &Limits, lock: &Setup) -> [Row; 4] {
-    let OutageLimit { form, limit: outage } = limits.worst_outage();
+pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
+    let OutageLimit { mode, limit: outage } = limits.worst_outage();
     let worst_form = match outage.duration {
         Ok(_) | Err(NoLimit::Impossible)
             if limits.outages.iter().any(|it| it.limit.duration != outage.duration) =>
         {
-            format!(", {}", condition(form))
+            format!(", {}", outage_condition(mode))
         }
         Ok(_) => ", of any form".into(),
         Err(_) => String::new(),
@@ -90,22 +90,22 @@ pub fn rows(limits: &Limits, lock: &Setup) -> [Row; 4] {
         DataLoss::NotFound => "Maybe",
     };
     [
-        Row {
+        LimitRow {
             question: "Longest freeze that never costs the lock",
-            answer: answer(limits.pause, "any", floor),
+            answer: format_limit(limits.pause, "any", round_down),
             witness: Some(limits.pause.witness),
         },
-        Row {
+        LimitRow {
             question: "Longest outage that a holder survives",
-            answer: answer(outage, "any", floor) + &worst_form,
+            answer: format_limit(outage, "any", round_down) + &worst_form,
             witness: Some(outage.witness),
         },
-        Row {
+        LimitRow {
             question: "Longest wait after a crash",
-            answer: answer(limits.failover, "endless", ceiling),
+            answer: format_limit(limits.failover, "endless", round_up),
             witness: Some(limits.failover.witness),
         },
-        Row {
+        LimitRow {
             question: if lock.workload.kind().is_scheduled() {
                 "Can some delay send the e-mail twice?"
             } else {

@@ -6,39 +6,45 @@
 
 pub mod comparison;
 pub mod editor;
+mod events;
 mod facts;
 mod faults;
 pub mod labels;
 pub mod library;
 pub mod limits;
 mod log;
-mod moments;
 mod names;
 mod phrases;
 pub mod quiz;
 pub mod search;
-mod sentence;
 mod services;
 pub mod settings;
 mod status;
+mod summary;
 mod verdict;
 
+pub use events::{
+    NarrationStyle, describe_event, in_flight_write_caption, intro_caption,
+    uneventful_tenures_caption,
+};
 pub use facts::{facts, property_clause};
-pub use faults::{fault_choice, fault_names, message_name};
-pub use log::{Line, log, log_text};
-pub use moments::{Voice, intro, plain_turns, say, sending};
+pub use faults::{fault_names, fault_option_label, message_name};
+pub use log::{LogLine, log_text, step_log};
 pub use names::{
-    actor_name, capital, check_word, class_meaning, class_name, clients, clock, exact, instant,
-    keep_units, list, policy_name, program_name, receiver_name, renewal_meaning, scenario_name,
-    server_name, service_name, stored_name, unbroken, why_unavailable, workload_name,
+    actor_name, capitalize, class_description, class_name, elapsed_rounded, format_exact,
+    format_instant, join_clients, join_with_and, nowrap_duration, nowrap_units, policy_name,
+    policy_short_name, receiver_name, renewal_description, scenario_name, server_name,
+    server_software_name, service_name, stored_value_name, unsupported_reason, workload_name,
 };
 pub use phrases::{
-    about, carried, check, lines, never_get_the_lock, number, owners, seconds, times,
+    describe_lines, format_approx, format_duration, format_times, join_possessives,
+    never_acquires_clause, policy_clause, spell_number, token_or_version,
 };
-pub use sentence::{
-    after_scenario, before_length, besides_work, circumstances, granted, happens, is_on_lease,
-    premise, scenario_choice, sentence, then, workload_clause,
+pub use services::service_text;
+pub use status::status_at;
+pub use summary::{
+    compares_with_lease, describe_non_defaults, duration_preposition, extra_faults_suffix,
+    granted_lease_suffix, premise, run_summary, scenario_clause, scenario_option_label,
+    scenario_suffix, short_scenario_suffix, workload_clause,
 };
-pub use services::service_words;
-pub use status::status;
-pub use verdict::{Verdict, shortest_loss, veiled_verdict, verdict};
+pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};

@@ -1,29 +1,29 @@
 //! The result of a search in words.
 
 use locksim_model::search::{
-    Bounds, FaultKinds, Obstacle, SearchAnswer, SearchResult, SearchSpace,
+    Bounds, FaultKinds, SearchAnswer, SearchObstacle, SearchResult, SearchSpace,
 };
 use locksim_model::{
-    Anchor, Duration, Extent, Fault, FaultKind, Setup, Start, TargetKind, Time, Trial,
+    Anchor, Duration, Extent, Fault, FaultKind, SearchExtent, Setup, Start, TargetKind, Time,
 };
 use locksim_params::Resolved;
 
 use super::facts::property_clause;
 use super::faults::{Tense, fault_clause, fault_names};
-use super::names::{exact, grouped, instant, policy_name, service_name};
-use super::phrases::number;
+use super::names::{format_exact, format_instant, format_thousands, policy_name, service_name};
+use super::phrases::spell_number;
 
 /// What came of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SearchSummary {
     /// The runs that were searched: the service, what the storage checks, and the lengths that
     /// matter most.
-    pub asked: String,
+    pub settings: String,
     /// The answer.
     pub answer: SearchAnswer,
     /// What goes wrong and how, or how many runs there are in which it does not, or why nothing was
     /// searched.
-    pub words: String,
+    pub description: String,
     /// The bounds of the search, if no run goes wrong; empty with any other answer.
     pub bounds: String,
     /// The run that violates the property, if one was found and a URL can express it.
@@ -37,14 +37,15 @@ impl SearchSummary {
         let base = space.base();
         let answer = result.answer();
         let bad = property_clause(bounds.property);
-        let added: Vec<String> = added(base, result).map(|fault| fault_told(fault, base)).collect();
-        let words = match answer {
+        let added: Vec<String> =
+            added_faults(base, result).map(|fault| describe_fault(fault, base)).collect();
+        let description = match answer {
             SearchAnswer::Yes if !added.is_empty() => format!("{}. Then {bad}.", added.join("; ")),
-            SearchAnswer::Yes if leaves_faults_out(run) => {
+            SearchAnswer::Yes if omits_scenario_faults(run) => {
                 format!("without another fault, even without those of its scenario, {bad}.")
             }
             SearchAnswer::Yes => format!("as it is, without another fault, {bad}."),
-            SearchAnswer::No if result.requested_faults == 0 && leaves_faults_out(run) => {
+            SearchAnswer::No if result.requested_faults == 0 && omits_scenario_faults(run) => {
                 format!(
                     "we tried only the run without the faults of its scenario, and that is not one in which {bad}."
                 )
@@ -53,24 +54,27 @@ impl SearchSummary {
                 format!("we tried only the run as it is, and that is not one in which {bad}.")
             }
             SearchAnswer::No => {
-                format!("we tried {}, and found none in which {bad}.", runs(result.runs))
+                format!(
+                    "we tried {}, and found none in which {bad}.",
+                    format_run_count(result.runs)
+                )
             }
             SearchAnswer::Incomplete => {
                 format!("the search could not try every run. It may still happen that {bad}.")
             }
             SearchAnswer::NothingAdded => {
-                let why = space.obstacle().map(obstacle);
+                let why = space.obstacle().map(describe_obstacle);
                 let why = why.unwrap_or("no fault that is chosen can come in this run");
                 format!("nothing was searched: {why}.")
             }
         };
         SearchSummary {
-            asked: asked(run, base),
+            settings: describe_settings(run, base),
             answer,
-            words,
+            description,
             // If something was found, the bounds do not matter.
             bounds: match answer {
-                SearchAnswer::No | SearchAnswer::Incomplete => bounds_in_words(run, bounds),
+                SearchAnswer::No | SearchAnswer::Incomplete => describe_bounds(run, bounds),
                 SearchAnswer::Yes | SearchAnswer::NothingAdded => String::new(),
             },
             counterexample: result.counterexample.and_then(|setup| run.reproduce(&setup)),
@@ -79,15 +83,18 @@ impl SearchSummary {
 }
 
 /// A number of runs.
-pub fn runs(number: u64) -> String {
+pub fn format_run_count(number: u64) -> String {
     match number {
         1 => "1 run".into(),
-        number => format!("{} runs", grouped(number)),
+        number => format!("{} runs", format_thousands(number)),
     }
 }
 
 /// The faults that the search has added to the run that goes wrong.
-fn added<'a>(base: &Setup, result: &'a SearchResult) -> impl Iterator<Item = &'a Fault> + use<'a> {
+fn added_faults<'a>(
+    base: &Setup,
+    result: &'a SearchResult,
+) -> impl Iterator<Item = &'a Fault> + use<'a> {
     let faults = result.counterexample.iter().flat_map(|setup| setup.faults.iter());
     let own = base.faults.len();
     let all = faults.clone().count();
@@ -95,12 +102,12 @@ fn added<'a>(base: &Setup, result: &'a SearchResult) -> impl Iterator<Item = &'a
 }
 
 /// A fault of a list, and when it begins.
-fn fault_told(fault: &Fault, setup: &Setup) -> String {
+fn describe_fault(fault: &Fault, setup: &Setup) -> String {
     let what = fault_clause(fault, setup, Tense::Present);
     match fault.start {
         // A late write begins when it is sent, whatever its start says.
         _ if fault.target.writer().is_some() => what,
-        Start::At(at) => format!("{} into the run {what}", instant(at)),
+        Start::At(at) => format!("{} into the run {what}", format_instant(at)),
         Start::After { client, anchor, offset } => {
             let point = match anchor {
                 Anchor::Acquired => "has got the lock",
@@ -110,7 +117,7 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
             };
             let later = match offset.is_zero() {
                 true => String::new(),
-                false => format!("{} ", exact(offset)),
+                false => format!("{} ", format_exact(offset)),
             };
             format!("{later}after {client} {point}, and before anything else, {what}")
         }
@@ -118,9 +125,9 @@ fn fault_told(fault: &Fault, setup: &Setup) -> String {
 }
 
 /// The settings that an answer is about, in a few words.
-fn asked(run: &Resolved, base: &Setup) -> String {
+fn describe_settings(run: &Resolved, base: &Setup) -> String {
     let (service, storage, clients) =
-        (base.service.kind(), base.check.policy(), base.clients.count());
+        (base.service.kind(), base.check.kind(), base.clients.count());
     let faults = match base.faults.len() {
         0 => String::new(),
         1 => ", with the fault that is set".into(),
@@ -132,24 +139,24 @@ fn asked(run: &Resolved, base: &Setup) -> String {
         policy_name(storage),
         base.granted_lease()
             .finite()
-            .map_or("no expiry".into(), |it| format!("a lease of {}", exact(it))),
-        exact(run.params().work),
+            .map_or("no expiry".into(), |it| format!("a lease of {}", format_exact(it))),
+        format_exact(run.params().work),
     )
 }
 
 /// Returns whether the run's scenario has faults that a search leaves out.
-fn leaves_faults_out(run: &Resolved) -> bool {
+fn omits_scenario_faults(run: &Resolved) -> bool {
     run.search_base().faults != run.setup().faults
 }
 
 /// How far a search goes, in a few sentences.
-pub fn bounds_in_words(run: &Resolved, bounds: Bounds) -> String {
+pub fn describe_bounds(run: &Resolved, bounds: Bounds) -> String {
     let space = run.search_space(bounds);
-    let run = match leaves_faults_out(run) {
+    let run = match omits_scenario_faults(run) {
         true => "the run without the faults of its scenario",
         false => "the run",
     };
-    if let Some(why) = space.obstacle().map(obstacle) {
+    if let Some(why) = space.obstacle().map(describe_obstacle) {
         return format!("No fault is added to {run}: {why}.");
     }
     let Bounds { max_faults: most, kinds, .. } = space.bounds();
@@ -165,9 +172,9 @@ pub fn bounds_in_words(run: &Resolved, bounds: Bounds) -> String {
         sentences.push(format!("No fault is added to {run}."));
     } else {
         let names: Vec<String> = kinds.iter().map(|kind| fault_names(kind).noun.into()).collect();
-        sentences.push(format!("At most {number} added to {run}: {}.", any_of(&names)));
-        sentences.extend(begin(kinds, space.horizon()));
-        sentences.extend(kinds.iter().filter_map(|kind| extents(&space, kind)));
+        sentences.push(format!("At most {number} added to {run}: {}.", join_with_or(&names)));
+        sentences.extend(describe_start_times(kinds, space.horizon()));
+        sentences.extend(kinds.iter().filter_map(|kind| describe_extents(&space, kind)));
     }
     if most > 1 {
         sentences.push(
@@ -185,30 +192,33 @@ pub fn bounds_in_words(run: &Resolved, bounds: Bounds) -> String {
 }
 
 /// How long faults of a kind last, or how far they go.
-fn extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
+fn describe_extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
     let (what, rules, longest) =
-        (fault_names(kind).extent?, kind.rules(), exact(space.max_duration()));
+        (fault_names(kind).extent_prefix?, kind.rules(), format_exact(space.max_duration()));
     let either = |lengths: &[Duration]| {
-        let lengths: Vec<String> = lengths.iter().copied().map(exact).collect();
-        any_of(&lengths)
+        let lengths: Vec<String> = lengths.iter().copied().map(format_exact).collect();
+        join_with_or(&lengths)
     };
-    let never =
-        if rules.trials.contains(&Trial::Only(Extent::Forever)) { ", or never" } else { "" };
-    Some(match rules.trials.first()? {
-        Trial::AnyLength if rules.targets == [TargetKind::Message] => {
+    let never = if rules.search_extents.contains(&SearchExtent::Fixed(Extent::Forever)) {
+        ", or never"
+    } else {
+        ""
+    };
+    Some(match rules.search_extents.first()? {
+        SearchExtent::AnyDuration if rules.targets == [TargetKind::Message] => {
             format!("{what} at any later step, at most {longest} late; no other message is late.")
         }
-        Trial::AnyLength => {
+        SearchExtent::AnyDuration => {
             format!("{what} at any later step, after {longest} at the latest{never}.")
         }
-        Trial::Downtimes => format!("{what} for {}.", either(&space.downtimes())),
-        Trial::ClockSteps => format!("{what} by {}.", either(&space.clock_jumps())),
-        Trial::Only(_) => format!("{what} until the run ends."),
+        SearchExtent::Downtimes => format!("{what} for {}.", either(&space.downtimes())),
+        SearchExtent::ClockJumps => format!("{what} by {}.", either(&space.clock_jumps())),
+        SearchExtent::Fixed(_) => format!("{what} until the run ends."),
     })
 }
 
 /// When faults begin, in words. A late write begins when it is sent.
-fn begin(kinds: FaultKinds, horizon: Duration) -> Option<String> {
+fn describe_start_times(kinds: FaultKinds, horizon: Duration) -> Option<String> {
     let delay = kinds.contains(FaultKind::Delay);
     let each =
         if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
@@ -216,28 +226,28 @@ fn begin(kinds: FaultKinds, horizon: Duration) -> Option<String> {
         true => ". It can also strike a client just before its first write",
         false => "",
     };
-    let latest = instant(Time::ZERO + horizon);
+    let latest = format_instant(Time::ZERO + horizon);
     (kinds != FaultKinds::NONE.with(FaultKind::Delay, true))
         .then(|| format!("{each} begins at any step of the first {latest}{at_write}."))
 }
 
 /// Several things to choose from: "1", "1 or 2", "1, 2 or 3".
-fn any_of(names: &[String]) -> String {
+fn join_with_or(names: &[String]) -> String {
     match names {
         [most @ .., last] if !most.is_empty() => format!("{} or {last}", most.join(", ")),
         _ => names.concat(),
     }
 }
 
-fn obstacle(obstacle: Obstacle) -> &'static str {
+fn describe_obstacle(obstacle: SearchObstacle) -> &'static str {
     match obstacle {
-        Obstacle::NoRoom => "the run has as many faults as it can have",
-        Obstacle::NoKind => "no kind of fault is chosen that this service can have",
+        SearchObstacle::FaultListFull => "the run has as many faults as it can have",
+        SearchObstacle::NoApplicableKind => "no kind of fault is chosen that this service can have",
     }
 }
 
 /// The answer in a word, or a few.
-pub fn answer_word(answer: SearchAnswer) -> &'static str {
+pub fn answer_label(answer: SearchAnswer) -> &'static str {
     match answer {
         SearchAnswer::Yes => "Yes",
         SearchAnswer::No => "No",
@@ -246,11 +256,11 @@ pub fn answer_word(answer: SearchAnswer) -> &'static str {
     }
 }
 
-/// How far a search goes, in one line. [`bounds_in_words`] has all of it.
-pub fn bounds_in_short(space: &SearchSpace) -> String {
+/// How far a search goes, in one line. [`describe_bounds`] has all of it.
+pub fn summarize_bounds(space: &SearchSpace) -> String {
     let Bounds { max_faults, kinds, property } = space.bounds();
     let count = |count: usize, noun: &str| {
-        format!("{} {noun}{}", number(count), if count == 1 { "" } else { "s" })
+        format!("{} {noun}{}", spell_number(count), if count == 1 { "" } else { "s" })
     };
     format!(
         "It tries at most {}, of {}, at any step, until {}.",
@@ -264,21 +274,25 @@ pub fn bounds_in_short(space: &SearchSpace) -> String {
 mod tests {
     use locksim_model::search::Search;
     use locksim_model::{Outcome, OutcomeClass, ServiceKind};
-    use locksim_params::{Details, Params, Query, faults};
+    use locksim_params::{AnalysisOptions, Params, Query, faults};
 
     use super::*;
 
-    fn told(link: &str, bounds: &str) -> SearchSummary {
+    fn summarize(link: &str, bounds: &str) -> SearchSummary {
         let run = *Query::parse(link).0.run();
-        let bounds = Bounds::read(bounds).expect("these are bounds");
-        SearchSummary::new(&run, bounds, &Search::within(run.search_space(bounds)).finish())
+        let bounds = Bounds::parse(bounds).expect("these are bounds");
+        SearchSummary::new(&run, bounds, &Search::from_space(run.search_space(bounds)).finish())
     }
 
     #[test]
     fn a_run_that_goes_wrong_is_told_with_its_faults_and_can_be_opened() {
-        let told = told("renew=off", "overwritten:1:delay");
-        assert!(told.words.starts_with("A’s write is 5"), "{}", told.words);
-        assert!(told.words.ends_with("a late write replaces newer data."), "{}", told.words);
+        let told = summarize("renew=off", "overwritten:1:delay");
+        assert!(told.description.starts_with("A’s write is 5"), "{}", told.description);
+        assert!(
+            told.description.ends_with("a late write replaces newer data."),
+            "{}",
+            told.description
+        );
         let bad = told.counterexample.expect("it goes wrong");
         assert!(bad.print().contains("faults=delay:A-storage:write:"), "{}", bad.print());
         assert_eq!(Outcome::of(*bad.setup()).class(), OutcomeClass::Corrupted);
@@ -287,7 +301,8 @@ mod tests {
     #[test]
     fn what_was_looked_for_may_be_no_worse_than_a_risk() {
         let link = "scenario=normal&storage=fencing";
-        let bad = told(link, "overlap:1").counterexample.expect("a pause is longer than a lease");
+        let bad =
+            summarize(link, "overlap:1").counterexample.expect("a pause is longer than a lease");
         let query = Query::parse(&bad.print()).0;
         assert_eq!(query.run().setup(), bad.setup());
         assert_eq!(Outcome::of(*bad.setup()).class(), OutcomeClass::AtRisk);
@@ -295,27 +310,35 @@ mod tests {
 
     #[test]
     fn a_search_that_finds_nothing_says_in_how_many_runs_and_within_which_bounds() {
-        let told = told("storage=fencing", "overwritten:1:crash");
+        let told = summarize("storage=fencing", "overwritten:1:crash");
         assert_eq!((told.answer, told.counterexample), (SearchAnswer::No, None));
-        assert!(told.words.starts_with("we tried "), "{}", told.words);
+        assert!(told.description.starts_with("we tried "), "{}", told.description);
         assert!(told.bounds.contains("crash"), "{}", told.bounds);
         assert!(
-            told.asked.starts_with("etcd, the storage checks fencing tokens"),
+            told.settings.starts_with("etcd, the storage checks fencing tokens"),
             "{}",
-            told.asked
+            told.settings
         );
     }
 
     #[test]
     fn what_goes_wrong_without_another_fault_is_said_so() {
-        let told = told("service=redis&scenario=overrun", "overwritten:1:pause");
-        assert!(told.words.starts_with("as it is, without another fault"), "{}", told.words);
+        let told = summarize("service=redis&scenario=overrun", "overwritten:1:pause");
+        assert!(
+            told.description.starts_with("as it is, without another fault"),
+            "{}",
+            told.description
+        );
     }
 
     #[test]
     fn what_goes_wrong_without_the_faults_of_a_scenario_is_not_called_the_run_as_it_is() {
-        let told = told("scenario=pause&lease=2&work=4&renew=off", "late:1:pause");
-        assert!(told.words.starts_with("without another fault, even without"), "{}", told.words);
+        let told = summarize("scenario=pause&lease=2&work=4&renew=off", "late:1:pause");
+        assert!(
+            told.description.starts_with("without another fault, even without"),
+            "{}",
+            told.description
+        );
     }
 
     #[test]
@@ -332,9 +355,9 @@ mod tests {
                 "no fault that is chosen can come in this run",
             ),
         ] {
-            let told = told(link, bounds);
+            let told = summarize(link, bounds);
             assert_eq!(told.answer, SearchAnswer::NothingAdded, "{link}");
-            assert_eq!(told.words, format!("nothing was searched: {why}."));
+            assert_eq!(told.description, format!("nothing was searched: {why}."));
             assert_eq!((told.bounds, told.counterexample), (String::new(), None));
         }
     }
@@ -345,9 +368,9 @@ mod tests {
             ("scenario=normal", "we tried only the run as it is"),
             ("scenario=pause", "we tried only the run without the faults of its scenario"),
         ] {
-            let told = told(link, "late:0");
+            let told = summarize(link, "late:0");
             assert_eq!(told.answer, SearchAnswer::No, "{link}");
-            assert!(told.words.starts_with(words), "{}", told.words);
+            assert!(told.description.starts_with(words), "{}", told.description);
             assert!(told.bounds.starts_with("No fault is added to the run"), "{}", told.bounds);
         }
     }
@@ -360,7 +383,7 @@ mod tests {
                     crash:redis1:2:0.1,delay:A-storage:write:4,failover:service:1,back:A:1:6,\
                     split:A:1:10";
         let told: Vec<String> =
-            faults::parse(list).0.iter().map(|fault| fault_told(fault, &given)).collect();
+            faults::parse(list).0.iter().map(|fault| describe_fault(fault, &given)).collect();
         let wanted = [
             "after A has decided to write, and before anything else, A freezes for 2 s",
             "0.25 s into the run B crashes",
@@ -378,9 +401,9 @@ mod tests {
 
     #[test]
     fn large_numbers_have_commas() {
-        assert_eq!(runs(1), "1 run");
-        assert_eq!(runs(999), "999 runs");
-        assert_eq!(runs(12_345), "12,345 runs");
-        assert_eq!(runs(1_000_000), "1,000,000 runs");
+        assert_eq!(format_run_count(1), "1 run");
+        assert_eq!(format_run_count(999), "999 runs");
+        assert_eq!(format_run_count(12_345), "12,345 runs");
+        assert_eq!(format_run_count(1_000_000), "1,000,000 runs");
     }
 }

@@ -2,54 +2,56 @@
 //! All other texts use the same names.
 
 use locksim_model::{
-    OutageForm, Policy, ReleaseMode, RenewMode, ServiceKind, Unlock, WorkloadKind,
+    OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
-    ClockSetting, JobOfA, Key, Keyword, Pool, Renewal, Resolved, Restart, Scenario, SequencerCheck,
-    Shutdown, TokenSource, Value, faults,
+    ClientABehavior, ClockAdjustment, Key, Keyword, PoolMode, RenewalChoice, Resolved, RestartMode,
+    Scenario, SequencerCheck, ShutdownMode, TokenSource, Value, faults,
 };
 
-use super::names::{exact, instant, policy_name, scenario_name, service_name, workload_name};
+use super::names::{
+    format_exact, format_instant, policy_name, scenario_name, service_name, workload_name,
+};
 
 /// What a key of a run is set to.
-pub fn value(key: &Key, run: &Resolved) -> String {
+pub fn format_value(key: &Key, run: &Resolved) -> String {
     let printed = key.kind.print(run.params().get(key));
     match (key.name, run.params().get(key)) {
-        (name::LEASE, Value::Length(_)) => lease(run),
+        (name::LEASE, Value::Duration(_)) => format_lease(run),
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
-        (_, Value::Length(length)) => exact(length),
+        (_, Value::Duration(length)) => format_exact(length),
         (_, Value::Switch(on)) => if on { "yes" } else { "no" }.into(),
         (_, Value::Faults(list)) => {
             list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
         }
         (_, Value::Starts(starts)) => {
-            let asks = |client| format!("{client} at {}", instant(starts.of(client)));
+            let asks = |client| format!("{client} at {}", format_instant(starts.get(client)));
             run.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
         }
-        (key, Value::Word(word)) => choice(key, word).into(),
-        (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Ask(_)) => printed,
+        (key, Value::Keyword(word)) => choice_label(key, word).into(),
+        (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Analysis(_)) => printed,
     }
 }
 
 /// What a setting that is not at its default means for a run, as a sentence without its full stop.
-pub fn statement(key: &Key, run: &Resolved) -> String {
-    let (params, value) = (run.params(), value(key, run));
+pub fn describe_setting(key: &Key, run: &Resolved) -> String {
+    let (params, value) = (run.params(), format_value(key, run));
     let fixed = match key.name {
         name::RENEW => match params.renew {
-            Renewal::Auto => "Holders renew as their library does",
-            Renewal::On => "Holders renew their lease",
-            Renewal::Off => "Holders do not renew their lease",
-            Renewal::Work => "Holders renew their lease until they send their write",
+            RenewalChoice::Auto => "Holders renew as their library does",
+            RenewalChoice::On => "Holders renew their lease",
+            RenewalChoice::Off => "Holders do not renew their lease",
+            RenewalChoice::DuringWork => "Holders renew their lease until they send their write",
         },
-        name::DOWN => match params.down {
-            OutageForm::Hang => "Requests hang during the outage",
-            OutageForm::Refuse => "Requests fail at once during the outage",
-            OutageForm::Forget => "The service forgets what it had not stored",
+        name::OUTAGE_MODE => match params.outage_mode {
+            OutageMode::Hang => "Requests hang during the outage",
+            OutageMode::Refuse => "Requests fail at once during the outage",
+            OutageMode::LoseState => "The service forgets what it had not stored",
         },
         name::UNLOCK => "Clients release the lock before the commit",
-        name::SHUTDOWN if params.shutdown == Shutdown::Keep => {
+        name::SHUTDOWN if params.shutdown == ShutdownMode::Keep => {
             "A client that is shut down leaves its lock behind"
         }
         name::SHUTDOWN => "A client that is shut down releases its lock",
@@ -100,78 +102,81 @@ pub fn statement(key: &Key, run: &Resolved) -> String {
 }
 
 /// The name of a word that a key can have, or the word itself if it needs no other name.
-pub fn choice(key: &str, word: &'static str) -> &'static str {
-    named(key, word).unwrap_or(word)
+pub fn choice_label(key: &str, word: &'static str) -> &'static str {
+    find_choice_label(key, word).unwrap_or(word)
 }
 
-fn named(key: &str, word: &str) -> Option<&'static str> {
+fn find_choice_label(key: &str, word: &str) -> Option<&'static str> {
     Some(match key {
-        name::SERVICE => service_name(ServiceKind::from_word(word)?),
-        name::SCENARIO => scenario_name(Scenario::from_word(word)?),
-        name::STORAGE => policy_name(Policy::from_word(word)?),
-        name::RENEW => match Renewal::from_word(word)? {
-            Renewal::Auto => "As its library does",
-            Renewal::On => "Yes",
-            Renewal::Off => "No",
-            Renewal::Work => "Until it sends its write",
+        name::SERVICE => service_name(ServiceKind::from_keyword(word)?),
+        name::SCENARIO => scenario_name(Scenario::from_keyword(word)?),
+        name::STORAGE => policy_name(StorageCheckKind::from_keyword(word)?),
+        name::RENEW => match RenewalChoice::from_keyword(word)? {
+            RenewalChoice::Auto => "As its library does",
+            RenewalChoice::On => "Yes",
+            RenewalChoice::Off => "No",
+            RenewalChoice::DuringWork => "Until it sends its write",
         },
-        name::DOWN => match OutageForm::from_word(word)? {
-            OutageForm::Hang => "Requests hang",
-            OutageForm::Refuse => "Requests are refused",
-            OutageForm::Forget => "It restarts, and forgets what it had not stored",
+        name::OUTAGE_MODE => match OutageMode::from_keyword(word)? {
+            OutageMode::Hang => "Requests hang",
+            OutageMode::Refuse => "Requests are refused",
+            OutageMode::LoseState => "It restarts, and forgets what it had not stored",
         },
-        name::WORKLOAD => workload_name(WorkloadKind::from_word(word)?),
-        name::UNLOCK => match Unlock::from_word(word)? {
-            Unlock::Confirmed => "After the commit",
-            Unlock::Early => "Before the commit",
+        name::WORKLOAD => workload_name(WorkloadKind::from_keyword(word)?),
+        name::UNLOCK => match ReleaseTiming::from_keyword(word)? {
+            ReleaseTiming::AfterWriteConfirmed => "After the commit",
+            ReleaseTiming::AfterWriteSent => "Before the commit",
         },
-        name::SHUTDOWN => match Shutdown::from_word(word)? {
-            Shutdown::Auto => "Does as its library does",
-            Shutdown::Release => "Releases its lock",
-            Shutdown::Keep => "Leaves its lock behind",
+        name::SHUTDOWN => match ShutdownMode::from_keyword(word)? {
+            ShutdownMode::Auto => "Does as its library does",
+            ShutdownMode::Release => "Releases its lock",
+            ShutdownMode::Keep => "Leaves its lock behind",
         },
-        name::POOL => match Pool::from_word(word)? {
-            Pool::Session => "None, or by session",
-            Pool::Transaction => "PgBouncer, by transaction",
+        name::POOL => match PoolMode::from_keyword(word)? {
+            PoolMode::Session => "None, or by session",
+            PoolMode::Transaction => "PgBouncer, by transaction",
         },
-        name::TOKEN => match TokenSource::from_word(word)? {
+        name::TOKEN => match TokenSource::from_keyword(word)? {
             TokenSource::None => "None",
             TokenSource::Incr => "From a counter (INCR)",
         },
-        name::RELEASE => match ReleaseMode::from_word(word)? {
+        name::RELEASE => match ReleaseMode::from_keyword(word)? {
             ReleaseMode::Safe => "Deletes the key if it is its own",
             ReleaseMode::Naive => "Deletes the key, whoever has it",
         },
-        name::EXTEND => match RenewMode::from_word(word)? {
+        name::EXTEND => match RenewMode::from_keyword(word)? {
             RenewMode::Safe => "Fails",
             RenewMode::Naive => "Sets it anew if it is gone",
             RenewMode::Blind => "Gives it more time, whoever has it",
         },
-        name::CLOCK => match ClockSetting::from_word(word)? {
-            ClockSetting::Step => "At once",
-            ClockSetting::Slew => "Little by little",
+        name::CLOCK => match ClockAdjustment::from_keyword(word)? {
+            ClockAdjustment::Step => "At once",
+            ClockAdjustment::Slew => "Little by little",
         },
-        name::SEQUENCER => match SequencerCheck::from_word(word)? {
+        name::SEQUENCER => match SequencerCheck::from_keyword(word)? {
             SequencerCheck::Observed => "The latest it has seen",
             SequencerCheck::Checked => "What Chubby says",
         },
-        name::JOB => match JobOfA::from_word(word)? {
-            JobOfA::Same => "As the others’",
-            JobOfA::Checks => "Checks its lease before it writes",
-            JobOfA::Works => "Works as long as the pause",
-            JobOfA::Renews => "Works as long as the pause, and renews its lease",
+        name::CLIENT_A => match ClientABehavior::from_keyword(word)? {
+            ClientABehavior::Normal => "As the others’",
+            ClientABehavior::ChecksLease => "Checks its lease before it writes",
+            ClientABehavior::LongWork => "Works as long as the pause",
+            ClientABehavior::LongWorkWithRenewal => {
+                "Works as long as the pause, and renews its lease"
+            }
         },
-        name::RESTART => match Restart::from_word(word)? {
-            Restart::Prompt => "At once",
-            Restart::Delayed => "After a lease and 1 s",
+        name::RESTART => match RestartMode::from_keyword(word)? {
+            RestartMode::Immediate => "At once",
+            RestartMode::Delayed => "After a lease and 1 s",
         },
         _ => return None,
     })
 }
 
 /// The lease that is asked for, and the one that is granted if that is another one.
-fn lease(run: &Resolved) -> String {
-    let (asked, granted) = (exact(run.params().lease), exact(run.setup().granted_lease()));
+fn format_lease(run: &Resolved) -> String {
+    let (asked, granted) =
+        (format_exact(run.params().lease), format_exact(run.setup().granted_lease()));
     match granted == asked {
         true => asked,
         false => {
@@ -182,17 +187,17 @@ fn lease(run: &Resolved) -> String {
 
 #[cfg(test)]
 mod tests {
-    use locksim_params::{KEYS, Kind};
+    use locksim_params::{KEYS, ValueKind};
 
     use super::*;
 
     #[test]
     fn every_word_that_can_be_chosen_has_a_name() {
         for key in KEYS.iter().filter(|key| key.has_control()) {
-            if let Kind::Choice(words) = key.kind {
+            if let ValueKind::Choice(words) = key.kind {
                 let is_number = |word: &&str| word.parse::<u8>().is_ok();
                 for word in words.iter().filter(|word| !is_number(word)) {
-                    assert!(named(key.name, word).is_some(), "{}: {word}", key.name);
+                    assert!(find_choice_label(key.name, word).is_some(), "{}: {word}", key.name);
                 }
             }
         }

@@ -3,11 +3,13 @@
 use leptos::prelude::*;
 use locksim_analysis::Run;
 use locksim_analysis::comparison::first_difference;
-use locksim_model::{Policy, ServiceKind, Time};
-use locksim_params::{Against, Keyword, other_service, swapped};
-use locksim_view::diagram::{Runs, Scene, quick_verdict};
-use locksim_view::text::comparison::{against_name, check_name, names, parting};
-use locksim_view::text::{Verdict, service_name, why_unavailable};
+use locksim_model::{ServiceKind, StorageCheckKind, Time};
+use locksim_params::{ComparisonTarget, Keyword, alternative_service, swap_runs};
+use locksim_view::diagram::{Scene, SceneSpec, quick_verdict};
+use locksim_view::text::comparison::{
+    comparison_label, describe_divergence, other_check_label, run_labels,
+};
+use locksim_view::text::{Verdict, service_name, unsupported_reason};
 
 use crate::app::context::{use_navigator, use_panels, use_run, use_timeline, use_url};
 use crate::app::state::panels::Panel;
@@ -20,44 +22,45 @@ use crate::app::tasks::worker::WorkerResource;
 pub fn Compare() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
     let (timeline, navigator) = (use_timeline(), use_navigator());
-    let select = move |against: Against| {
+    let select = move |against: ComparisonTarget| {
         let before = url.previous_params();
-        navigator.navigate(Change::Step, against.beside(&url.query_untracked(), before));
+        navigator.navigate(Change::Step, against.apply(&url.query_untracked(), before));
     };
     Effect::new(move || {
-        let has_other = Runs::of(&url.query_untracked()).other.is_some();
+        let has_other = SceneSpec::of(&url.query_untracked()).compared.is_some();
         if panels.is_open(Panel::Compare) && !has_other {
-            select(Against::Check);
+            select(ComparisonTarget::StorageCheck);
         }
     });
     let divergence = Memo::new(move |_| divergence_of(&run.scene()));
     Effect::new(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));
-    let selected = Memo::new(move |_| Against::shown(&url.query(), url.previous_params()));
+    let selected =
+        Memo::new(move |_| ComparisonTarget::current(&url.query(), url.previous_params()));
     // Two services can lose the same data even though only one offers fencing tokens.
     let tokens = move || {
         let query = url.query();
         let (params, other) = (query.params, *query.compared()?.params());
-        let without = |params| why_unavailable(Policy::Fencing, params);
+        let without = |params| unsupported_reason(StorageCheckKind::Fencing, params);
         match (without(&params), without(&other)) {
             (None, Some(why)) | (Some(why), None) => Some(why),
             (None, None) | (Some(_), Some(_)) => None,
         }
     };
     let swap = move |_| {
-        if let Some(swapped) = swapped(&url.query_untracked()) {
+        if let Some(swapped) = swap_runs(&url.query_untracked()) {
             navigator.navigate(Change::Step, swapped);
         }
     };
     view! {
         <fieldset class="offers">
             <legend>"Compare with the same run"</legend>
-            <Baseline is_selected=move || selected.get() == Some(Against::Check) on_select=move || select(Against::Check)>
-                {move || check_name(&url.query())}
+            <Baseline is_selected=move || selected.get() == Some(ComparisonTarget::StorageCheck) on_select=move || select(ComparisonTarget::StorageCheck)>
+                {move || other_check_label(&url.query())}
             </Baseline>
             <OtherService selected select />
             <Baseline
-                is_selected=move || selected.get() == Some(Against::Before)
-                on_select=move || select(Against::Before)
+                is_selected=move || selected.get() == Some(ComparisonTarget::Previous)
+                on_select=move || select(ComparisonTarget::Previous)
                 is_enabled=Signal::derive(move || {
                     url.track();
                     url.previous_params().is_some()
@@ -100,37 +103,37 @@ fn Baseline(
 /// The choice to compare with another lock service.
 #[component]
 fn OtherService(
-    selected: Memo<Option<Against>>,
-    select: impl Fn(Against) + Copy + Send + Sync + 'static,
+    selected: Memo<Option<ComparisonTarget>>,
+    select: impl Fn(ComparisonTarget) + Copy + Send + Sync + 'static,
 ) -> impl IntoView {
     let url = use_url();
     let own = move || url.query().params.service;
     let service = move || match selected.get() {
-        Some(Against::Service(service)) => service,
-        Some(_) | None => other_service(own()),
+        Some(ComparisonTarget::Service(service)) => service,
+        Some(_) | None => alternative_service(own()),
     };
     let choose = move |word: String| {
-        if let Some(&service) = ServiceKind::ALL.iter().find(|service| service.word() == word) {
-            select(Against::Service(service));
+        if let Some(&service) = ServiceKind::ALL.iter().find(|service| service.keyword() == word) {
+            select(ComparisonTarget::Service(service));
         }
     };
     let options = move || {
         let others = ServiceKind::ALL.iter().filter(|&&other| other != own());
         let option = |&other: &ServiceKind| {
             let is_chosen = move || service() == other;
-            view! { <option value=other.word() selected=is_chosen>{service_name(other)}</option> }
+            view! { <option value=other.keyword() selected=is_chosen>{service_name(other)}</option> }
         };
         others.map(option).collect_view()
     };
     view! {
         <Baseline
-            is_selected=move || matches!(selected.get(), Some(Against::Service(_)))
-            on_select=move || select(Against::Service(service()))
+            is_selected=move || matches!(selected.get(), Some(ComparisonTarget::Service(_)))
+            on_select=move || select(ComparisonTarget::Service(service()))
         >
             "with "
             <select
                 aria-label="The other lock service"
-                prop:value=move || service().word()
+                prop:value=move || service().keyword()
                 on:change:target=move |event| choose(event.target().value())
             >
                 {options}
@@ -141,20 +144,20 @@ fn OtherService(
 
 /// The verdicts of both runs.
 #[component]
-fn Verdicts(selected: Memo<Option<Against>>) -> impl IntoView {
+fn Verdicts(selected: Memo<Option<ComparisonTarget>>) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
-    let quick = Memo::new(move |_| run.scene().other.as_ref().and_then(quick_verdict));
+    let quick = Memo::new(move |_| run.scene().compared.as_ref().and_then(quick_verdict));
     let slow = WorkerResource::new(Memo::new(move |_| {
-        let other = run.scene().other.as_ref()?.resolved;
-        quick.read().is_none().then(|| VerdictRequest(Runs::of(&other.into())))
+        let other = run.scene().compared.as_ref()?.resolved;
+        quick.read().is_none().then(|| VerdictRequest(SceneSpec::of(&other.into())))
     }));
-    let bold = |verdict: Verdict| view! { <b class:no=verdict.is_bad>{verdict.title}</b> };
+    let bold = |verdict: Verdict| view! { <b class:no=verdict.is_failure>{verdict.title}</b> };
     let both = move || {
         let (scene, query) = (run.scene(), url.query_untracked());
-        let other = scene.other.as_ref().and(query.compared())?;
+        let other = scene.compared.as_ref().and(query.compared())?;
         let name = match selected.get() {
-            Some(against) => against_name(against, &query),
-            None => names(query.run(), other)[1].clone(),
+            Some(against) => comparison_label(against, &query),
+            None => run_labels(query.run(), other)[1].clone(),
         };
         let below = quick.get().or_else(|| Some(slow.current()?.reply.clone()));
         let status = below.is_none().then(|| slow.status(PENDING_TEXT));
@@ -167,10 +170,10 @@ fn Verdicts(selected: Memo<Option<Against>>) -> impl IntoView {
 
 /// Returns when the two runs diverge, and a description of the difference.
 fn divergence_of(scene: &Scene) -> Option<(Option<Time>, String)> {
-    let runs: [&Run; 2] = [&scene.run, scene.other.as_ref()?];
+    let runs: [&Run; 2] = [&scene.run, scene.compared.as_ref()?];
 
     Some(match first_difference(runs[0], runs[1]) {
-        Some(difference) => (Some(difference.at), parting(difference, runs)),
+        Some(difference) => (Some(difference.at), describe_divergence(difference, runs)),
         None => (None, "Both do the same, step by step.".into()),
     })
 }

@@ -5,12 +5,13 @@ mod search;
 
 use leptos::prelude::*;
 use locksim_analysis::editor::{
-    FaultTimes, Sentence, Word, beginnings, next_fault, reworded, sentence, victims,
+    FaultEdit, FaultFields, FaultTimes, apply_edit, fault_fields, fault_targets,
+    next_default_fault, start_options,
 };
 use locksim_model::search::Bounds;
 use locksim_model::{Duration, Extent, Fault, Node, Time};
-use locksim_params::{Kind, Resolved, Value, faults, ranges};
-use locksim_view::text::editor::{beginning_name, victim_name, what_happens};
+use locksim_params::{Resolved, Value, ValueKind, faults, ranges};
+use locksim_view::text::editor::{anchor_label, fault_option_labels, target_name};
 use overlay::Overlay;
 use search::Search;
 
@@ -37,20 +38,20 @@ impl Editor {
     }
 
     /// Changes one field of the fault at `index`.
-    fn edit(self, change: Change, index: usize, word: Word) {
-        self.apply(change, self.times.with_untracked(|times| reworded(times, index, word)));
+    fn edit(self, change: Change, index: usize, word: FaultEdit) {
+        self.apply(change, self.times.with_untracked(|times| apply_edit(times, index, word)));
     }
 
     /// Adds a fault, unless the limit is reached.
     fn add(self, fault: Fault) {
-        if let Some(run) = self.times.with_untracked(|times| times.with(fault)) {
+        if let Some(run) = self.times.with_untracked(|times| times.with_fault(fault)) {
             self.apply(Change::Step, run);
         }
     }
 
     /// Returns the fields of the fault at `index`.
-    fn sentence(self, index: usize) -> Option<Sentence> {
-        self.times.with(|times| sentence(times, index))
+    fn sentence(self, index: usize) -> Option<FaultFields> {
+        self.times.with(|times| fault_fields(times, index))
     }
 }
 
@@ -65,7 +66,7 @@ pub fn Faults(
     let (panels, navigator) = (use_panels(), use_navigator());
     let limited = move |times: FaultTimes| match bounds {
         Some(Bounds { max_faults, kinds, .. }) => {
-            times.limited(max_faults.into(), |kind| kinds.contains(kind))
+            times.with_limits(max_faults.into(), |kind| kinds.contains(kind))
         }
         None => times,
     };
@@ -82,10 +83,10 @@ pub fn Faults(
     let errors = RwSignal::new(Vec::new());
     let editor = Editor { navigator, times, errors };
     let count = Memo::new(move |_| times.with(|times| times.faults().count()));
-    let is_full = move || times.with(|times| times.with(next_fault(times)).is_none());
+    let is_full = move || times.with(|times| times.with_fault(next_default_fault(times)).is_none());
     // Move the focus, because adding the last allowed fault disables or hides the button.
     let add = move |_| {
-        editor.add(times.with_untracked(next_fault));
+        editor.add(times.with_untracked(next_default_fault));
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
     };
     view! {
@@ -105,7 +106,7 @@ pub fn Faults(
             </button>
             <span class="small">"Or press a lane in the picture. Drag a fault or its ends to change it."</span>
         </p>
-        {bounds.is_none().then(|| view! { <Search /> <AsText editor /> })}
+        {bounds.is_none().then(|| view! { <Search /> <FaultTextArea editor /> })}
         <Overlay editor count />
     }
 }
@@ -116,27 +117,27 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     let run = use_run();
     let Editor { times, .. } = editor;
     let fault = Memo::new(move |_| editor.sentence(index));
-    let who = move || fault.get().map(|fault| fault.who);
-    let all = move || times.with(victims);
+    let who = move || fault.get().map(|fault| fault.target);
+    let all = move || times.with(fault_targets);
     let names = move || {
         times.with(|times| {
             all()
                 .into_iter()
-                .map(|who| victim_name(who, times.run().setup()))
+                .map(|who| target_name(who, times.run().setup()))
                 .collect::<Vec<String>>()
         })
     };
     let choose_who = move |chosen: usize| {
         if let Some(&who) = all().get(chosen) {
-            editor.edit(Change::Step, index, Word::Who(who));
+            editor.edit(Change::Step, index, FaultEdit::Target(who));
         }
     };
     let happens = move || match who() {
-        Some(who) => times.with(|times| what_happens(who, times)),
+        Some(who) => times.with(|times| fault_option_labels(who, times)),
         None => Vec::new(),
     };
     let duration_range = move || match fault.get() {
-        Some(Sentence { extent: Extent::By(_), .. }) => ranges::JUMP,
+        Some(FaultFields { extent: Extent::By(_), .. }) => ranges::JUMP,
         Some(_) | None => ranges::FAULT,
     };
     let duration = move || fault.get().and_then(|fault| fault.extent.amount());
@@ -147,23 +148,23 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     };
     // A fault has no effect if its target has already finished.
     let late = move || {
-        let (Sentence { who, at, .. }, scene) = (fault.get()?, run.scene());
-        let (done, name) = match who {
+        let (FaultFields { target, start, .. }, scene) = (fault.get()?, run.scene());
+        let (done, name) = match target {
             Node::Client(client) => {
-                (scene.run.clients.get(client.index())?.over, client.to_string())
+                (scene.run.first_attempts.get(client.index())?.finished_at, client.to_string())
             }
             Node::Server(_) | Node::Storage => (scene.run.end, "Everybody".into()),
         };
-        let is_late = at.is_none_or(|at| at > done);
+        let is_late = start.is_none_or(|at| at > done);
         is_late.then(|| format!(" {name} is done by then, so this changes nothing."))
     };
     let remove = move |_| {
-        editor.apply(Change::Step, times.with_untracked(|times| times.without(index)));
+        editor.apply(Change::Step, times.with_untracked(|times| times.without_fault(index)));
     };
     view! {
         <li>
             <span>
-                <Choice
+                <IndexSelect
                     label="Who"
                     words=Signal::derive(names)
                     chosen=Signal::derive(move || {
@@ -172,11 +173,11 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
                     choose=choose_who
                 />
                 " "
-                <Choice
+                <IndexSelect
                     label="What happens"
                     words=Signal::derive(happens)
-                    chosen=Signal::derive(move || fault.get().map_or(0, |fault| fault.what))
-                    choose=move |what| editor.edit(Change::Step, index, Word::What(what))
+                    chosen=Signal::derive(move || fault.get().map_or(0, |fault| fault.kind_index))
+                    choose=move |what| editor.edit(Change::Step, index, FaultEdit::Kind(what))
                 />
                 " " <StartInput editor index fault />
                 {joint}
@@ -186,7 +187,7 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
                         label="How long, in seconds"
                         value=Signal::derive(duration)
                         range=move || duration_range().into_inner()
-                        enter=move |duration| editor.edit(Change::Step, index, Word::Length(duration))
+                        enter=move |duration| editor.edit(Change::Step, index, FaultEdit::Amount(duration))
                     />
                 </span> "."
                 <small>{late}</small>
@@ -198,28 +199,32 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
 
 /// The start of a fault: either a time or a point in a client's work.
 #[component]
-fn StartInput(editor: Editor, index: usize, fault: Memo<Option<Sentence>>) -> impl IntoView {
-    let all = move || editor.times.with(|times| beginnings(times, index));
+fn StartInput(editor: Editor, index: usize, fault: Memo<Option<FaultFields>>) -> impl IntoView {
+    let all = move || editor.times.with(|times| start_options(times, index));
     let chosen = Signal::derive(move || {
         let anchor = fault.get().and_then(|fault| fault.anchor);
         all().iter().position(|it| it.map(|(_, other)| other) == anchor).unwrap_or_default()
     });
-    let words = Signal::derive(move || all().into_iter().map(beginning_name).collect());
+    let words = Signal::derive(move || all().into_iter().map(anchor_label).collect());
     let choose = move |option: usize| {
         if let Some(beginning) = all().get(option) {
-            editor.edit(Change::Step, index, Word::Anchor(beginning.map(|(_, anchor)| anchor)));
+            editor.edit(
+                Change::Step,
+                index,
+                FaultEdit::Anchor(beginning.map(|(_, anchor)| anchor)),
+            );
         }
     };
     view! {
-        <Choice label="When it begins" words chosen choose />
+        <IndexSelect label="When it begins" words chosen choose />
         <span hidden=move || chosen.get() != 0>
             " "
             <SecondsInput
                 editor
                 label="When, in seconds"
-                value=Signal::derive(move || fault.get()?.at.map(|at| at.since(Time::ZERO)))
-                range=|| (Duration::ZERO, ranges::LATEST.since(Time::ZERO))
-                enter=move |at| editor.edit(Change::Step, index, Word::At(Time::ZERO + at))
+                value=Signal::derive(move || fault.get()?.start.map(|at| at.since(Time::ZERO)))
+                range=|| (Duration::ZERO, ranges::MAX_FAULT_START.since(Time::ZERO))
+                enter=move |at| editor.edit(Change::Step, index, FaultEdit::Start(Time::ZERO + at))
             />
         </span>
     }
@@ -227,7 +232,7 @@ fn StartInput(editor: Editor, index: usize, fault: Memo<Option<Sentence>>) -> im
 
 /// A `<select>` whose options are identified by index.
 #[component]
-fn Choice(
+fn IndexSelect(
     label: &'static str,
     words: Signal<Vec<String>>,
     chosen: Signal<usize>,
@@ -265,15 +270,17 @@ fn SecondsInput(
     let printed = move || {
         value
             .get()
-            .map(|it| Kind::Seconds(ranges::FAULT).shown(Value::Length(it)))
+            .map(|it| ValueKind::Seconds(ranges::FAULT).display_text(Value::Duration(it)))
             .unwrap_or_default()
     };
-    let unit =
-        move || Kind::Seconds(ranges::FAULT).unit(Value::Length(value.get().unwrap_or_default()));
+    let unit = move || {
+        ValueKind::Seconds(ranges::FAULT)
+            .unit_suffix(Value::Duration(value.get().unwrap_or_default()))
+    };
     let change = move |input: web_sys::HtmlInputElement| {
         let (min, max) = range();
-        match Kind::Seconds(min..=max).parse_typed(&input.value()) {
-            Ok(value) => value.length().into_iter().for_each(&enter),
+        match ValueKind::Seconds(min..=max).parse_user_input(&input.value()) {
+            Ok(value) => value.duration().into_iter().for_each(&enter),
             Err(why) => {
                 editor.errors.set(vec![format!("{label}: {why} It stays at {}.", untrack(printed))])
             }
@@ -296,14 +303,14 @@ fn SecondsInput(
 
 /// A text area with all faults in query string syntax.
 #[component]
-fn AsText(editor: Editor) -> impl IntoView {
+fn FaultTextArea(editor: Editor) -> impl IntoView {
     let Editor { times, errors, .. } = editor;
     let printed = move || times.with(|times| faults::print(&times.run().setup().faults));
     let enter = move |text: String| {
         let entries: Vec<&str> =
             text.split([',', ' ', '\n']).filter(|entry| !entry.is_empty()).collect();
         let setup = times.with_untracked(|times| *times.run().setup());
-        match faults::read(&entries.join(","), &setup) {
+        match faults::parse_for_setup(&entries.join(","), &setup) {
             Ok(faults) => {
                 editor.apply(Change::Step, times.with_untracked(|it| it.with_faults(faults)))
             }
@@ -321,7 +328,7 @@ fn AsText(editor: Editor) -> impl IntoView {
                 prop:value=printed
                 on:change:target=move |event| enter(event.target().value())
             ></textarea>
-            <p class="small">"Each is written as in "<code>{faults::allowed()}</code>"."</p>
+            <p class="small">"Each is written as in "<code>{faults::describe_allowed()}</code>"."</p>
         </details>
     }
 }

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use leptos::prelude::*;
 use locksim_model::Time;
 use locksim_view::diagram::Scene;
-use locksim_view::text::{Line, facts, instant, log, seconds, status, unbroken};
+use locksim_view::text::{
+    LogLine, facts, format_duration, format_instant, nowrap_duration, status_at, step_log,
+};
 
 use crate::app::browser;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline};
@@ -16,8 +18,8 @@ pub fn Log() -> impl IntoView {
     let (run, timeline) = (use_run(), use_timeline());
     let state = move || match &timeline.frame().playhead {
         Some(playhead) => {
-            let at = seconds(playhead.now.since(Time::ZERO));
-            format!("{at}: {}", status(&run.scene().run, playhead.now))
+            let at = format_duration(playhead.now.since(Time::ZERO));
+            format!("{at}: {}", status_at(&run.scene().run, playhead.now))
         }
         None => "Press a step to go there.".into(),
     };
@@ -32,7 +34,7 @@ pub fn Log() -> impl IntoView {
 #[component]
 fn Entries(scene: Arc<Scene>) -> impl IntoView {
     let (timeline, playback) = (use_timeline(), use_playback());
-    let lines = log(&scene.run);
+    let lines = step_log(&scene.run);
     let facts = facts(&scene.run.trace, &lines);
     let facts = facts.into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view();
     let times: Vec<Time> = lines.iter().map(|line| line.at).collect();
@@ -41,12 +43,12 @@ fn Entries(scene: Arc<Scene>) -> impl IntoView {
         let now = timeline.frame().playhead.as_ref().map(|playhead| playhead.now)?;
         times[..times.partition_point(|&at| at <= now)].last().copied()
     });
-    let loss = scene.run.loss().map(|loss| loss.event);
-    let step = move |line: Line| {
-        let is_loss = Some(line.event) == loss;
+    let loss = scene.run.last_lost_update().map(|loss| loss.event);
+    let step = move |line: LogLine| {
+        let is_loss = Some(line.event_index) == loss;
         let seek = move |_| {
             playback.seek(line.at);
-            browser::reveal(".stage");
+            browser::scroll_into_view(".stage");
         };
         let class = move || match current.get() {
             Some(current) if current == line.at => "is",
@@ -57,8 +59,8 @@ fn Entries(scene: Arc<Scene>) -> impl IntoView {
         let is_current = move || (current.get() == Some(line.at)).then_some("step");
         view! {
             <li class=class aria-current=is_current>
-                <button data-id=format!("step-{}", line.event) on:click=seek>
-                    <span>{unbroken(&instant(line.at))}</span>
+                <button data-id=format!("step-{}", line.event_index) on:click=seek>
+                    <span>{nowrap_duration(&format_instant(line.at))}</span>
                     {line.text}
                 </button>
             </li>

@@ -2,9 +2,9 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use locksim_params::{KEYS, Key, Kind, changed_options, options, schema};
-use locksim_view::diagram::Place;
-use locksim_view::text::{renewal_meaning, service_name, settings};
+use locksim_params::{KEYS, Key, ValueKind, changed_options, options, schema};
+use locksim_view::diagram::Placement;
+use locksim_view::text::{renewal_description, service_name, settings};
 
 use crate::app::components::sentence::{FieldError, set_key};
 use crate::app::context::{use_navigator, use_url};
@@ -15,21 +15,21 @@ use crate::app::state::url::{Change, UrlState};
 static GROUPS: [(&str, &[&Key]); 4] = [
     (
         "What do the clients do?",
-        &[&schema::RENEW, &schema::CHECK, &schema::OBEY, &schema::AGAIN, &schema::WORK],
+        &[&schema::RENEW, &schema::CHECK, &schema::ABORT, &schema::RETRY_WORK, &schema::WORK],
     ),
     (
         "How do they keep the lock?",
         &[&schema::INTERVAL, &schema::DEADLINE, &schema::HOLD, &schema::UNLOCK, &schema::SHUTDOWN],
     ),
     ("How many clients?", &[&schema::CLIENTS]),
-    ("The network", &[&schema::DOWN, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
+    ("The network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
 /// Resets all settings that are not part of the sentence.
 fn reset(url: UrlState, navigator: Navigator) {
     let keys: Vec<&Key> = changed_options(url.query_untracked().run()).collect();
     navigator.edit(Change::Step, |params| {
-        keys.iter().for_each(|key| params.set(key, key.default()));
+        keys.iter().for_each(|key| params.set(key, key.default_value()));
     });
 }
 
@@ -40,7 +40,7 @@ pub fn Options() -> impl IntoView {
     // Memoized, so that the controls are recreated only when the list of settings changes.
     let shown = Memo::new(move |_| {
         let params = url.query().params;
-        let matters = |key: &&&Key| (key.matters)(&params);
+        let matters = |key: &&&Key| (key.is_relevant)(&params);
         let groups = GROUPS
             .iter()
             .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(matters))));
@@ -65,7 +65,7 @@ pub fn Options() -> impl IntoView {
             <button class="txt line" hidden=move || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
                 "Back to the usual settings"
             </button>
-            {(url.place() == Place::Page).then(|| view! {
+            {(url.place() == Placement::Page).then(|| view! {
                 <span><a href=move || url.checker_url()>"Check these settings"</a> ", with your own work, freeze and wait."</span>
             })}
         </p>
@@ -81,9 +81,9 @@ fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> 
 pub fn Setting(key: &'static Key) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let name = key.label.unwrap_or(key.name);
-    let value = move || key.kind.shown((key.get)(&url.query()));
+    let value = move || key.kind.display_text((key.get)(&url.query()));
     let class = move || {
-        if (key.get)(&url.query()) == key.default() { "opt" } else { "opt new" }
+        if (key.get)(&url.query()) == key.default_value() { "opt" } else { "opt new" }
     };
     let set = move |word: String| set_key(navigator, Change::Step, key, &word);
     let is_possible = move |word| {
@@ -93,17 +93,17 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
     };
     let error = FieldError::new();
     let control = match key.kind {
-        Kind::Switch => EitherOf3::A(view! {
+        ValueKind::Switch => EitherOf3::A(view! {
             <input
                 type="checkbox"
                 prop:checked=move || value() == "on"
                 on:change:target=move |event| set(if event.target().checked() { "on" } else { "off" }.into())
             />
         }),
-        Kind::Choice(words) => {
+        ValueKind::Choice(words) => {
             let option = move |&word: &&'static str| {
                 view! {
-                    <option value=word disabled=move || !is_possible(word) selected=move || value() == word>{settings::choice(key.name, word)}</option>
+                    <option value=word disabled=move || !is_possible(word) selected=move || value() == word>{settings::choice_label(key.name, word)}</option>
                 }
             };
             EitherOf3::B(view! {
@@ -115,24 +115,24 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
         _ => EitherOf3::C(view! {
             <input
                 type="text"
-                inputmode=if matches!(key.kind, Kind::SecondsOr(..) | Kind::IntegerOr(..)) { "text" } else { "decimal" }
+                inputmode=if matches!(key.kind, ValueKind::SecondsOr(..) | ValueKind::IntegerOr(..)) { "text" } else { "decimal" }
                 autocomplete="off"
                 size="5"
                 prop:value=value
-                on:change:target=move |event| error.enter(key, &event.target())
+                on:change:target=move |event| error.apply_input(key, &event.target())
             />
         }),
     };
-    let unit = move || key.kind.unit((key.get)(&url.query()));
+    let unit = move || key.kind.unit_suffix((key.get)(&url.query()));
     // A checkbox precedes its label, while other controls follow it.
-    let words = if matches!(key.kind, Kind::Switch) {
+    let words = if matches!(key.kind, ValueKind::Switch) {
         Either::Left(view! { {control} <span>{name}</span> })
     } else {
         Either::Right(view! { <span>{name}</span> {control} {unit} })
     };
     // The timeline does not show how the service's client library renews, so explain it here.
     let meaning = (key.name == schema::RENEW.name).then_some(move || {
-        let meaning = renewal_meaning(&url.run());
+        let meaning = renewal_description(&url.run());
         view! { <p class="small">{meaning}</p> }
     });
     view! { <label class=class>{words}</label> {error.view()} {meaning} }

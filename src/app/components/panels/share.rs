@@ -8,14 +8,14 @@ use gif::GifExport;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_model::{Duration, Time};
-use locksim_params::{Query, ResolvedQuery, View};
-use locksim_view::diagram::{self, Place, Scene, Theme, export};
+use locksim_params::{Query, ResolvedQuery, ViewOptions};
+use locksim_view::diagram::{self, Placement, Scene, Theme, export};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
 
 use crate::app::browser;
 use crate::app::browser::clipboard::copy;
-use crate::app::browser::download::{blob, download, png};
+use crate::app::browser::download::{blob, download, encode_png};
 use crate::app::context::{
     use_navigator, use_panels, use_playback, use_player, use_run, use_timeline, use_url,
 };
@@ -43,19 +43,20 @@ impl Format {
     ];
 
     /// Creates the file. The error is a message for the user.
-    async fn make(
+    async fn export(
         self,
         scene: &Scene,
         query: &ResolvedQuery,
         run_url: &str,
     ) -> Result<Blob, &'static str> {
         let (text, media_type) = match self {
-            Format::Png => return png(&diagram::plain(scene, None)).await,
-            Format::Svg => {
-                (diagram::file(&diagram::plain(scene, None), Theme::Light), "image/svg+xml")
-            }
+            Format::Png => return encode_png(&diagram::titled_diagram(scene, None)).await,
+            Format::Svg => (
+                diagram::svg_file(&diagram::titled_diagram(scene, None), Theme::Light),
+                "image/svg+xml",
+            ),
             Format::Poster => {
-                (diagram::file(&diagram::poster(scene, run_url), Theme::Light), "image/svg+xml")
+                (diagram::svg_file(&diagram::poster(scene, run_url), Theme::Light), "image/svg+xml")
             }
             Format::Json => (export::json(&scene.run, &query.print()), "application/json"),
             Format::Log => (export::log(query, run_url), "text/plain;charset=utf-8"),
@@ -73,17 +74,17 @@ pub fn Share() -> impl IntoView {
     let shown = Signal::derive(move || {
         let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
         url.query().edit(|query| {
-            query.view.t = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
+            query.view.time = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
         })
     });
-    let run_url = move || export::address(&browser::url(), &shown.get());
+    let run_url = move || export::page_url(&browser::url(), &shown.get());
     let button = |(file, name, extension): (Format, &'static str, &'static str)| {
         let save = move |_| {
             let run_url = run_url();
             spawn_local(async move {
                 let (scene, query) = (run.scene_untracked(), url.query_untracked());
                 let name = export::file_name(query.run(), extension);
-                status.set(match file.make(&scene, &query, &run_url).await {
+                status.set(match file.export(&scene, &query, &run_url).await {
                     Ok(blob) => download(&name, &blob),
                     Err(why) => why.into(),
                 });
@@ -100,7 +101,7 @@ pub fn Share() -> impl IntoView {
             <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy the link"</button>
         </p>
         // An embedded figure may be offline or unable to reach the site.
-        {(url.place() == Place::Page).then(|| view! { <Embed shown is_changing status /> })}
+        {(url.place() == Placement::Page).then(|| view! { <Embed shown is_changing status /> })}
         <div class="share" role="group" aria-label="Download" inert=move || run.is_pending()>
             <div><GifExport /></div>
             {Format::ALL.map(button).collect_view()}
@@ -115,23 +116,23 @@ pub fn Share() -> impl IntoView {
 fn ImportRun(status: RwSignal<String>) -> impl IntoView {
     let (url, playback, navigator) = (use_url(), use_playback(), use_navigator());
     let show = move |text: &str| {
-        status.set(match export::open(text) {
+        status.set(match export::import_json(text) {
             Ok(saved) => {
-                let View { theme, .. } = url.query_untracked().view;
-                let at = saved.view.t;
-                let view = View { embed: false, theme, ..saved.view };
+                let ViewOptions { theme, .. } = url.query_untracked().view;
+                let at = saved.view.time;
+                let view = ViewOptions { embed: false, theme, ..saved.view };
                 navigator.navigate(Change::Step, Query { view, ..*saved });
                 if !at.is_zero() {
                     playback.seek(Time::ZERO + at);
                 }
-                browser::reveal(".stage");
+                browser::scroll_into_view(".stage");
                 "The saved run is shown.".into()
             }
             Err(error) => error,
         });
     };
     let read = move |file: web_sys::File| {
-        if let Err(error) = export::check_length(file.size() as usize) {
+        if let Err(error) = export::check_file_size(file.size() as usize) {
             return status.set(error);
         }
         let text = JsFuture::from(file.text());

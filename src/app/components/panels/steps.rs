@@ -2,8 +2,8 @@
 
 use leptos::prelude::*;
 use locksim_model::Time;
-use locksim_view::diagram::{Beat, BeatKind};
-use locksim_view::text::seconds;
+use locksim_view::diagram::{Keyframe, KeyframeKind};
+use locksim_view::text::format_duration;
 
 use crate::app::browser;
 use crate::app::context::{use_player, use_run, use_timeline, use_url};
@@ -16,11 +16,11 @@ pub fn Steps() -> impl IntoView {
     let wants_all = RwSignal::new(false);
     // In the client view, the keyframes already include every event that client A observes.
     let shows_all = Memo::new(move |_| wants_all.get() && !url.is_client_view());
-    let current = Memo::new(move |_| timeline.frame().playhead.as_ref().map(|it| it.beat));
+    let current = Memo::new(move |_| timeline.frame().playhead.as_ref().map(|it| it.keyframe));
     let items = move || {
         let scene = run.scene();
-        let item = |(index, keyframe): (usize, &Beat)| view! { <KeyframeItem index keyframe=keyframe.clone() current /> };
-        scene.story().beats.iter().enumerate().skip(1).map(item).collect_view()
+        let item = |(index, keyframe): (usize, &Keyframe)| view! { <KeyframeItem index keyframe=keyframe.clone() current /> };
+        scene.story().keyframes.iter().enumerate().skip(1).map(item).collect_view()
     };
     view! {
         <ol class="log story" hidden=shows_all>{items}</ol>
@@ -34,9 +34,9 @@ pub fn Steps() -> impl IntoView {
 
 /// A list item that seeks to its keyframe.
 #[component]
-fn KeyframeItem(index: usize, keyframe: Beat, current: Memo<Option<usize>>) -> impl IntoView {
+fn KeyframeItem(index: usize, keyframe: Keyframe, current: Memo<Option<usize>>) -> impl IntoView {
     let (run, player) = (use_run(), use_player());
-    let is_loss = keyframe.kind == BeatKind::Loss;
+    let is_loss = keyframe.kind == KeyframeKind::Loss;
     let class = move || match current.get() {
         Some(current) if current == index => "is",
         Some(current) if current < index => "later",
@@ -44,13 +44,13 @@ fn KeyframeItem(index: usize, keyframe: Beat, current: Memo<Option<usize>>) -> i
         _ => "",
     };
     let seek = move |_| {
-        player.seek(run.scene_untracked().story().after(index));
-        browser::reveal(".stage");
+        player.seek(run.scene_untracked().story().keyframe_shown_ms(index));
+        browser::scroll_into_view(".stage");
     };
     view! {
         <li class=class aria-current=move || (current.get() == Some(index)).then_some("step")>
             <button data-id=format!("beat-{index}") on:click=seek>
-                <span>{seconds(keyframe.at.since(Time::ZERO))}</span>
+                <span>{format_duration(keyframe.at.since(Time::ZERO))}</span>
                 {keyframe.caption}
             </button>
         </li>

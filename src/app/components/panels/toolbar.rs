@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_params::{options, schema};
-use locksim_view::diagram::Place;
+use locksim_view::diagram::Placement;
 
 use super::steps::Steps;
 use crate::app::browser;
@@ -21,7 +21,7 @@ pub fn has_toolbar(url: UrlState) -> bool {
 #[component]
 pub fn Toolbar() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
-    let is_page = url.place() == Place::Page;
+    let is_page = url.place() == Placement::Page;
     // An embedded figure has little space, so its steps start collapsed.
     let wants_steps = RwSignal::new(is_page);
     let is_open = Memo::new(move |_| panels.current().is_some() && !url.is_client_view());
@@ -67,7 +67,7 @@ fn ClientViewSwitch() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
     let switch = move |is_on| {
         panels.close_all();
-        navigator.edit_view(|view| view.veil = is_on);
+        navigator.edit_view(|view| view.client_view = is_on);
     };
     view! {
         <label class="txt">
@@ -107,7 +107,7 @@ fn PanelToggle(panel: Panel, children: Children) -> impl IntoView {
         true => panels.close_all(),
         false => {
             panels.open(panel);
-            if url.place() == Place::Page {
+            if url.place() == Placement::Page {
                 request_animation_frame(browser::reveal_panel);
             }
         }
@@ -123,7 +123,7 @@ fn TeachingButtons() -> impl IntoView {
         navigator.start_quiz();
         browser::scroll_to_run();
         // In a short viewport, the question matters more than the top of the timeline.
-        request_animation_frame(|| browser::reveal("#simulator .strip"));
+        request_animation_frame(|| browser::scroll_into_view("#simulator .strip"));
     };
     view! {
         <button class="txt" data-id="guess" on:click=guess>"Guess first"</button>

@@ -1,7 +1,7 @@
 //! The canvas that displays the timeline.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{Picture, Place, Theme};
+use locksim_view::diagram::{Diagram, Placement, Theme};
 
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::context::{use_quiz, use_run, use_timeline, use_url};
@@ -33,7 +33,7 @@ pub fn Canvas(
         let Some(canvas) = canvas.get() else {
             return;
         };
-        let paint = |diagram: &Picture, theme| {
+        let paint = |diagram: &Diagram, theme| {
             paint(
                 &canvas,
                 (diagram.width, diagram.height),
@@ -48,8 +48,8 @@ pub fn Canvas(
             }
             true => {
                 let width =
-                    if url.place() == Place::Beside { timeline.width() } else { PRINT_WIDTH };
-                paint(&run.scene().still(width), Theme::Light);
+                    if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
+                paint(&run.scene().static_diagram(width), Theme::Light);
             }
             false => paint(&timeline.frame().diagram, theme.get()),
         }
@@ -64,7 +64,7 @@ pub fn text_alternative(run: RunState, quiz: QuizState) -> String {
         return status.into();
     }
     match quiz.open_question() {
-        Some(question) => format!("Timeline, up to a question. {}", question.moment.caption),
-        None => run.scene().spoken(),
+        Some(question) => format!("Timeline, up to a question. {}", question.playhead.caption),
+        None => run.scene().alt_text(),
     }
 }

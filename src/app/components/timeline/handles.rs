@@ -1,7 +1,7 @@
 //! The draggable handles for the lease and pause durations.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{Grip, HandleKind, slide};
+use locksim_view::diagram::{HandleKind, HandlePosition, step_by_key};
 
 use crate::app::browser;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
@@ -18,10 +18,11 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     };
     let (min, max, step) = slider_range(kind);
     let duration = move || duration_of(&url.query().params, kind);
-    let grip =
-        move || timeline.frame().diagram.grips.iter().copied().find(|it| it.handle.kind == kind);
+    let grip = move || {
+        timeline.frame().diagram.handle_positions.iter().copied().find(|it| it.handle.kind == kind)
+    };
     let style = move || match grip() {
-        Some(Grip { x, top, height, .. }) => {
+        Some(HandlePosition { x, top, height, .. }) => {
             format!("left: {}px; top: {}px; height: {}px", x as i32, top as i32, height as i32 + 12)
         }
         None => String::new(),
@@ -44,7 +45,7 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     };
     let on_move = move |event: web_sys::PointerEvent| {
         if event.buttons() != 0 && is_dragged() {
-            let is_extending = handle_x().and_then(|x| resizer.extended(x)).is_some();
+            let is_extending = handle_x().and_then(|x| resizer.extended_drag(x)).is_some();
             track_pointer(&event);
             resizer.drag_to(pointer.get_value() - offset.get_value());
             if !is_extending {
@@ -60,7 +61,7 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         let current = duration_of(&url.query_untracked().params, kind);
-        let Some(next) = slide(&event.key(), current, [step, step * 4], &(min..=max)) else {
+        let Some(next) = step_by_key(&event.key(), current, [step, step * 4], &(min..=max)) else {
             return;
         };
         event.prevent_default();

@@ -14,13 +14,14 @@ pub fn Keyframes() -> impl IntoView {
             return "visibility: hidden".into();
         }
         let elapsed = player.progress().elapsed;
-        let progress = elapsed.map_or(0.0, |elapsed| run.scene().story().told(elapsed));
+        let progress =
+            elapsed.map_or(0.0, |elapsed| run.scene().story().keyframe_progress(elapsed));
         format!("--told: {}", (progress * 100.0) as i32)
     };
     let buttons = move || {
         let scene = run.scene();
         let button = |(index, caption): (usize, &String)| {
-            let seek = move |_| player.seek(run.scene_untracked().story().after(index));
+            let seek = move |_| player.seek(run.scene_untracked().story().keyframe_shown_ms(index));
             let label = format!("{}. {caption}", index + 1);
             view! {
                 <button data-id=format!("moment-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=seek>
@@ -28,7 +29,7 @@ pub fn Keyframes() -> impl IntoView {
                 </button>
             }
         };
-        scene.story().beats.iter().map(|it| &it.caption).enumerate().map(button).collect_view()
+        scene.story().keyframes.iter().map(|it| &it.caption).enumerate().map(button).collect_view()
     };
     view! { <div class="pips" role="group" aria-label="Moments of the story" style=style>{buttons}</div> }
 }

@@ -8,7 +8,7 @@ use canvas::Canvas;
 use handles::Handle;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_view::diagram::{BeatKind, HandleKind};
+use locksim_view::diagram::{HandleKind, KeyframeKind};
 
 use crate::app::browser;
 use crate::app::context::{use_lesson, use_run, use_timeline};
@@ -30,11 +30,11 @@ const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "beside")];
 
 /// The timeline of the run, with its handles.
 #[component]
-pub fn Stage() -> impl IntoView {
+pub fn Timeline() -> impl IntoView {
     let (run, lesson, timeline) = (use_run(), use_lesson(), use_timeline());
     let stage = NodeRef::<leptos::html::Div>::new();
     let available = RwSignal::new(untrack(|| timeline.width()));
-    measure(stage, available);
+    track_width(stage, available);
     Effect::new(move || {
         let width =
             if lesson.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
@@ -45,9 +45,9 @@ pub fn Stage() -> impl IntoView {
     });
     let style = move || format!("--height: {}", timeline.frame().diagram.height as i32);
     let class = move || match &timeline.frame().playhead {
-        Some(playhead) if playhead.impact > 0.0 && playhead.impact < 1.0 => {
-            match run.scene().story().beats[playhead.beat].kind {
-                BeatKind::Loss => "stage shaken",
+        Some(playhead) if playhead.impact_progress > 0.0 && playhead.impact_progress < 1.0 => {
+            match run.scene().story().keyframes[playhead.keyframe].kind {
+                KeyframeKind::Loss => "stage shaken",
                 _ => "stage nudged",
             }
         }
@@ -67,7 +67,7 @@ pub fn Stage() -> impl IntoView {
 }
 
 /// Keeps `width` equal to the width of an element.
-fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
+fn track_width(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
     Effect::new(move || {
         let Some(stage) = stage.get() else {
             return;
@@ -88,7 +88,7 @@ fn measure(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
 /// Renders the timeline as SVG in several widths, of which the style sheet displays one.
 #[cfg(feature = "ssr")]
 fn prerendered() -> impl IntoView {
-    use locksim_view::diagram::{Place, svg};
+    use locksim_view::diagram::{Placement, svg};
 
     use crate::app::context;
 
@@ -97,19 +97,19 @@ fn prerendered() -> impl IntoView {
     let label = canvas::text_alternative(run, quiz);
     let render = |&(width, class): &(f64, &'static str)| {
         let diagram = match &question {
-            Some(question) => scene.asked(question, width, &scene.axis(width)),
-            None => scene.still(width),
+            Some(question) => scene.quiz_diagram(question, width, &scene.axis(width)),
+            None => scene.static_diagram(width),
         };
         // A fixed height prevents a layout shift when the canvas replaces the SVG.
         let height =
-            (url.place() != Place::Beside).then(|| format!("height: {}px", diagram.height));
+            (url.place() != Placement::Sidebar).then(|| format!("height: {}px", diagram.height));
         let diagram = svg(&diagram, &label);
         view! { <div class=format!("still {class}") style=height inner_html=diagram></div> }
     };
     let widths = match url.place() {
-        Place::Page => PAGE_WIDTHS,
-        Place::Embedded => EMBEDDED_WIDTHS,
-        Place::Beside => INLINE_WIDTHS,
+        Placement::Page => PAGE_WIDTHS,
+        Placement::Embedded => EMBEDDED_WIDTHS,
+        Placement::Sidebar => INLINE_WIDTHS,
     };
     widths.iter().map(render).collect_view()
 }

@@ -1,6 +1,6 @@
 //! Observes whether client A keeps its lock until it releases it.
 
-use crate::event::{Ended, Event, EventKind, Observer, Skip};
+use crate::event::{Event, EventKind, LockEndReason, Observer, SkipReason};
 use crate::limits::worst_case::A;
 use crate::setup::Setup;
 
@@ -11,7 +11,7 @@ pub struct LeaseMonitor {
     pub has_lock: bool,
     pub renewals: u32,
     /// `None` until the run has decided it.
-    pub is_kept: Option<bool>,
+    pub kept_lock: Option<bool>,
 }
 
 impl LeaseMonitor {
@@ -21,7 +21,7 @@ impl LeaseMonitor {
             is_timed_by_waiters: run.profile().is_timed_by_waiters(),
             has_lock: false,
             renewals: 0,
-            is_kept: None,
+            kept_lock: None,
         }
     }
 }
@@ -32,17 +32,20 @@ impl Observer for LeaseMonitor {
             return;
         }
         self.has_lock |= matches!(event.kind, EventKind::Acquired { .. });
-        self.renewals += u32::from(matches!(event.kind, EventKind::Extended { .. }));
-        self.is_kept = self.is_kept.or(match event.kind {
-            EventKind::Ended { client: A, why } => Some(why == Ended::Released),
-            EventKind::PromiseOver if self.is_timed_by_waiters => Some(false),
-            EventKind::Lingers { .. } => Some(true),
+        self.renewals += u32::from(matches!(event.kind, EventKind::Renewed { .. }));
+        self.kept_lock = self.kept_lock.or(match event.kind {
+            EventKind::LockEnded { client: A, reason } => Some(reason == LockEndReason::Released),
+            EventKind::LocalLeaseExpired if self.is_timed_by_waiters => Some(false),
+            EventKind::ReleaseDeferred { .. } => Some(true),
             // The work is done, whenever the release gets through.
             EventKind::Releasing if self.is_outage => Some(true),
-            EventKind::GaveUp { .. }
-            | EventKind::Skipped { why: Skip::Refused | Skip::Unanswered, .. }
-            | EventKind::LearnedLoss { .. }
-            | EventKind::Refused { .. } => Some(false),
+            EventKind::Aborted { .. }
+            | EventKind::JobSkipped {
+                reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+                ..
+            }
+            | EventKind::LossDetected { .. }
+            | EventKind::AcquireFailed { .. } => Some(false),
             _ => None,
         });
     }

@@ -2,17 +2,19 @@
 
 use crate::event::{Event, EventKind};
 use crate::fault::Fault;
-use crate::limits::worst_case::{A, B, MICROSECOND, aligned, slowest, with_shared_connection};
+use crate::limits::worst_case::{
+    A, B, MICROSECOND, align_to_tick, with_max_latency, with_shared_connection,
+};
 use crate::protocol::{Protocol, ReleaseMode};
-use crate::random::SLOWEST_SEED;
+use crate::random::WORST_BACKOFF_SEED;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
 use crate::world::World;
 
 /// Returns the runs with each behavior that a client of `lock` has, first and last in the queue, and
 /// at the worst offsets from the service's ticks.
-pub fn of_holder(lock: &Setup, is_outage: bool) -> Vec<Setup> {
-    let (mut run, profile) = (slowest(lock), lock.profile());
+pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
+    let (mut run, profile) = (with_max_latency(lock), lock.profile());
     let is_leader = run.workload.kind().is_leader();
     // Neither fault touches the storage, so a leader's many writes would only add steps.
     if is_leader {
@@ -25,21 +27,21 @@ pub fn of_holder(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
     // The only random wait of a holder is the one before it reconnects its session.
     if profile.is_random && has_queue {
-        run.seed = SLOWEST_SEED;
+        run.seed = WORST_BACKOFF_SEED;
     }
-    let behaviors = [run].into_iter().chain(with_a_like_b(&run));
+    let behaviors = [run].into_iter().chain(with_b_behavior_for_a(&run));
     let tenures = behaviors.flat_map(|run| hold_as_work(&run).into_iter().chain([run]));
     let may_wait = has_queue && is_outage;
     let tenures =
         tenures.flat_map(|run| [run].into_iter().chain(wait_as_work(&run).filter(|_| may_wait)));
-    let places = tenures.flat_map(|run| places_in_queue(run, has_queue));
+    let places = tenures.flat_map(|run| queue_positions(run, has_queue));
     let mut runs: Vec<Setup> = places.flat_map(|run| worst_offsets(run, is_outage)).collect();
     runs.dedup();
     runs
 }
 
 /// Returns the run in which A behaves like the other clients, unless it already does.
-fn with_a_like_b(run: &Setup) -> Option<Setup> {
+fn with_b_behavior_for_a(run: &Setup) -> Option<Setup> {
     let like_b = run.map_clients(|id, own| match id {
         A => ClientSetup { start: own.start, ..run.clients[B] },
         _ => own,
@@ -58,11 +60,13 @@ fn all_renew_until_release(run: &Setup) -> bool {
 
 /// Returns the run with longer work in place of its minimum hold, if both are renewed alike.
 fn hold_as_work(run: &Setup) -> Option<Setup> {
-    let hold = run.workload.hold();
-    (all_renew_until_release(run) && !run.profile().keeps_hold() && !hold.is_zero()).then(|| {
-        Setup { workload: run.workload.without_hold(), ..*run }
-            .map_clients(|_, it| ClientSetup { work: it.work + hold, ..it })
-    })
+    let hold = run.workload.min_hold();
+    (all_renew_until_release(run) && !run.profile().enforces_min_hold() && !hold.is_zero()).then(
+        || {
+            Setup { workload: run.workload.without_min_hold(), ..*run }
+                .map_clients(|_, it| ClientSetup { work: it.work + hold, ..it })
+        },
+    )
 }
 
 /// Returns the run with longer work in place of a wait. A waiter renews its session too, so it can
@@ -75,7 +79,7 @@ fn wait_as_work(run: &Setup) -> Option<Setup> {
 }
 
 /// Returns the run with A first, and the runs with A behind one or more of the others.
-fn places_in_queue(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
+fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     // A wait uses up a part of the session's lease, but no more than long work does. It also shifts a
     // lease check against the renewals.
     let workload = run.workload.kind();
@@ -97,22 +101,22 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     let first = run.clients[A].start + profile.finite_lease();
     // In an outage it is the client's library that checks, and it counts from the reply.
     let transit = run.latency * if is_outage { 2 } else { 1 };
-    let last = (run.has_renewals() && !profile.cycle.is_zero()).then(|| last_expiry(&run));
+    let last = (run.has_renewals() && !profile.scan_period.is_zero()).then(|| last_expiry(&run));
     [first, last.flatten().unwrap_or(first)]
-        .map(|expiry| aligned(run, expiry.since(Time::ZERO) + transit + MICROSECOND))
+        .map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + MICROSECOND))
 }
 
 /// Returns when the lease of A's last renewal expires.
 fn last_expiry(run: &Setup) -> Option<Time> {
     // A holder that retries has lost its lock, and a leader may do that for hours.
     let (mut world, mut events) = (World::new(without_waiter(run)), Vec::new());
-    let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::StartedOver;
+    let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Retrying;
     let mut seen = 0;
     while world.step(&mut events) && !events[seen..].iter().any(retries) {
         seen = events.len();
     }
     events.iter().rev().find_map(|event| match event.kind {
-        EventKind::Extended { until } if event.client() == Some(A) => Some(until),
+        EventKind::Renewed { until } if event.client() == Some(A) => Some(until),
         _ => None,
     })
 }
@@ -135,7 +139,9 @@ pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
 /// Returns whether each holder releases only after its lease has expired, and so releases the lock of
 /// its successor.
 fn is_released_by_predecessor(run: &Setup) -> bool {
-    let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.keeps_hold);
+    let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.enforces_min_hold);
     let successor = run.granted_lease().max(run.workload.period().unwrap_or_default());
-    is_naive && !all_renew_until_release(run) && run.workload.hold() + run.latency * 2 > successor
+    is_naive
+        && !all_renew_until_release(run)
+        && run.workload.min_hold() + run.latency * 2 > successor
 }

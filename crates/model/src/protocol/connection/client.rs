@@ -4,20 +4,20 @@
 //! directions, so the repeats become rarer with time.
 
 use crate::context::Context;
-use crate::event::{EventKind, Skip};
+use crate::event::{EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId};
-use crate::protocol::options::{LockEvent, LockOptions, RenewDeadline, answer_timeout};
+use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
 use crate::time::{Duration, Time};
 
 /// The longest time between two retransmissions on Linux (`TCP_RTO_MAX`).
-const LONGEST_BACKOFF: Duration = Duration::from_secs(120);
+const MAX_BACKOFF: Duration = Duration::from_secs(120);
 /// How long a waiter whose session has ended takes to connect again.
-const RECONNECT: Duration = Duration::from_millis(100);
+const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-enum Stage {
+enum ConnectionState {
     Closed,
     Reconnecting,
     Locking,
@@ -34,20 +34,20 @@ enum Stage {
 pub struct ConnectionLock {
     pub id: ClientId,
     pub options: LockOptions,
-    stage: Stage,
+    state: ConnectionState,
     /// Whether it checks now and then that it still has the lock.
-    checks: bool,
+    verifies_periodically: bool,
     /// When the stage began.
-    since: Time,
+    state_entered_at: Time,
     /// When the connection was opened.
-    opened: Time,
+    connected_at: Time,
     /// When the request of the stage is sent next.
     send_at: Option<Time>,
     /// When a leader began the check that is not answered yet.
-    checking: Option<Time>,
+    pending_check_started_at: Option<Time>,
     /// When it began the last check that succeeded.
-    checked: Option<Time>,
-    deadline: RenewDeadline,
+    last_verified_at: Option<Time>,
+    deadline: RenewalDeadline,
 }
 
 impl ConnectionLock {
@@ -56,70 +56,70 @@ impl ConnectionLock {
         ConnectionLock {
             id,
             options,
-            stage: Stage::Closed,
-            checks: options.renews,
-            since: Time::ZERO,
-            opened: Time::ZERO,
+            state: ConnectionState::Closed,
+            verifies_periodically: options.renews,
+            state_entered_at: Time::ZERO,
+            connected_at: Time::ZERO,
             send_at: None,
-            checking: None,
-            checked: None,
-            deadline: RenewDeadline::default(),
+            pending_check_started_at: None,
+            last_verified_at: None,
+            deadline: RenewalDeadline::default(),
         }
     }
 
     /// Connects, and asks for the lock.
-    pub fn ask(&mut self, context: &mut Context) {
-        context.emit(Node::Client(self.id), EventKind::Asked);
-        self.opened = context.now;
-        self.enter(Stage::Locking, context.now);
+    pub fn acquire(&mut self, context: &mut Context) {
+        context.emit(Node::Client(self.id), EventKind::LockRequested);
+        self.connected_at = context.now;
+        self.enter_state(ConnectionState::Locking, context.now);
         self.send(context);
     }
 
     /// Gives the lock back.
     pub fn release(&mut self, context: &mut Context) {
-        self.enter(Stage::Unlocking, context.now);
+        self.enter_state(ConnectionState::Unlocking, context.now);
         self.send(context);
     }
 
     /// The process has ended.
     pub fn close(&mut self, context: &mut Context) {
         if self.is_open() {
-            self.enter(Stage::Closing, context.now);
+            self.enter_state(ConnectionState::Closing, context.now);
             self.send(context);
         }
     }
 
     /// Whether the server may still have a connection of this client.
     pub fn is_open(&self) -> bool {
-        self.stage != Stage::Closed
+        self.state != ConnectionState::Closed
     }
 
     /// Begins to check the lock, if it has not done so.
-    pub fn keep_checking(&mut self, context: &mut Context) {
-        if !std::mem::replace(&mut self.checks, true) {
-            self.hold(context);
+    pub fn start_periodic_checks(&mut self, context: &mut Context) {
+        if !std::mem::replace(&mut self.verifies_periodically, true) {
+            self.enter_holding(context);
         }
     }
 
     /// Whether the lock stays with its connection, as far as it knows.
-    pub fn keeps_lock(&self) -> bool {
-        self.stage == Stage::Holding
+    pub fn keeps_lock_alive(&self) -> bool {
+        self.state == ConnectionState::Holding
     }
 
     /// Whether a check that began after `at` has found the lock in place.
-    pub fn was_checked_since(&self, at: Time) -> bool {
-        self.checked > Some(at)
+    pub fn was_verified_since(&self, at: Time) -> bool {
+        self.last_verified_at > Some(at)
     }
 
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
-        if timer == Timer::Deadline && self.deadline.has_passed(context.now) {
-            self.enter(Stage::Lost, context.now);
+        if timer == Timer::RenewDeadline && self.deadline.has_passed(context.now) {
+            self.enter_state(ConnectionState::Lost, context.now);
             return Some(LockEvent::Lost { assumed: true });
         }
         self.send_at.take_if(|at| timer == Timer::Renew && *at <= context.now)?;
-        if self.stage == Stage::Locking && !self.options.waits {
-            return Some(LockEvent::Declined(Skip::Unanswered));
+        if self.state == ConnectionState::Locking && !self.options.is_blocking {
+            return Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable));
         }
         self.send(context);
         None
@@ -127,72 +127,72 @@ impl ConnectionLock {
 
     /// Handles what the server says.
     pub fn on_message(&mut self, message: Message, context: &mut Context) -> Option<LockEvent> {
-        let Message::Reply { reply, asked } = message else { return None };
+        let Message::Reply { reply, request_sent_at } = message else { return None };
         let now = context.now;
-        match (self.stage, reply) {
-            _ if asked != self.opened => None,
-            (Stage::Locking, Reply::Granted(_)) => {
-                self.hold(context);
+        match (self.state, reply) {
+            _ if request_sent_at != self.connected_at => None,
+            (ConnectionState::Locking, Reply::Granted(_)) => {
+                self.enter_holding(context);
                 Some(LockEvent::Acquired { token: None, value: None, until: Time::NEVER })
             }
-            (Stage::Locking, Reply::Refused) => {
-                self.enter(Stage::Closed, now);
-                Some(LockEvent::Refused { won: 0, answered: 1, retry_in: Duration::ZERO })
+            (ConnectionState::Locking, Reply::Denied) => {
+                self.enter_state(ConnectionState::Closed, now);
+                Some(LockEvent::Denied { grants: 0, replies: 1, retry_in: Duration::ZERO })
             }
-            (Stage::Locking, Reply::Unavailable) if !self.options.waits => {
-                Some(LockEvent::Declined(Skip::Unanswered))
+            (ConnectionState::Locking, Reply::Unavailable) if !self.options.is_blocking => {
+                Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable))
             }
-            (Stage::Locking, Reply::Lost) => {
-                self.enter(Stage::Reconnecting, now);
-                self.send_after(RECONNECT, context);
+            (ConnectionState::Locking, Reply::Lost) => {
+                self.enter_state(ConnectionState::Reconnecting, now);
+                self.send_after(RECONNECT_DELAY, context);
                 None
             }
-            (Stage::Holding, Reply::Renewed { .. }) => {
-                self.checked = Some(self.checking.take()?);
-                self.hold(context);
+            (ConnectionState::Holding, Reply::Renewed { .. }) => {
+                self.last_verified_at = Some(self.pending_check_started_at.take()?);
+                self.enter_holding(context);
                 None
             }
-            (Stage::Holding, Reply::Lost) if self.checking.is_some() => {
-                self.enter(Stage::Lost, now);
+            (ConnectionState::Holding, Reply::Lost) if self.pending_check_started_at.is_some() => {
+                self.enter_state(ConnectionState::Lost, now);
                 Some(LockEvent::Lost { assumed: false })
             }
-            (Stage::Unlocking | Stage::Closing, Reply::Released) => {
-                self.enter(Stage::Closed, now);
+            (ConnectionState::Unlocking | ConnectionState::Closing, Reply::Released) => {
+                self.enter_state(ConnectionState::Closed, now);
                 Some(LockEvent::Released)
             }
             _ => None,
         }
     }
 
-    fn enter(&mut self, stage: Stage, now: Time) {
-        (self.stage, self.since, self.send_at) = (stage, now, None);
+    fn enter_state(&mut self, stage: ConnectionState, now: Time) {
+        (self.state, self.state_entered_at, self.send_at) = (stage, now, None);
         self.deadline.clear();
     }
 
-    fn hold(&mut self, context: &mut Context) {
-        self.enter(Stage::Holding, context.now);
-        if self.checks {
-            self.send_after(self.options.interval, context);
+    fn enter_holding(&mut self, context: &mut Context) {
+        self.enter_state(ConnectionState::Holding, context.now);
+        if self.verifies_periodically {
+            self.send_after(self.options.renewal_interval, context);
         }
     }
 
     fn send(&mut self, context: &mut Context) {
-        let mut backoff = (context.now.since(self.since) / 4).min(LONGEST_BACKOFF);
-        let request = match self.stage {
-            Stage::Closed | Stage::Lost => return,
-            Stage::Reconnecting => return self.ask(context),
-            Stage::Locking => Request::Acquire(LockValue::default()),
-            Stage::Holding => {
+        let mut backoff = (context.now.since(self.state_entered_at) / 4).min(MAX_BACKOFF);
+        let request = match self.state {
+            ConnectionState::Closed | ConnectionState::Lost => return,
+            ConnectionState::Reconnecting => return self.acquire(context),
+            ConnectionState::Locking => Request::Acquire(LockValue::default()),
+            ConnectionState::Holding => {
                 backoff = Duration::ZERO;
-                self.checking.get_or_insert(context.now);
+                self.pending_check_started_at.get_or_insert(context.now);
                 self.deadline.start(self.id, &self.options, context);
                 Request::Renew(LockValue::default())
             }
-            Stage::Unlocking => Request::Release(LockValue::default()),
-            Stage::Closing => Request::Close,
+            ConnectionState::Unlocking => Request::Release(LockValue::default()),
+            ConnectionState::Closing => Request::Close,
         };
-        self.send_after(answer_timeout(self.options.longest_trip).max(backoff), context);
-        let message = Message::Request { request, asked: self.opened };
+        self.send_after(reply_timeout(self.options.max_latency).max(backoff), context);
+        let message = Message::Request { request, sent_at: self.connected_at };
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
     }
 

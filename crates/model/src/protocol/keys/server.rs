@@ -7,8 +7,8 @@ mod expiry;
 
 use crate::clock::{ClientClock, Clock};
 use crate::context::Context;
-use crate::event::{Ended, EventKind};
-use crate::event_queue::Scheduled;
+use crate::event::{EventKind, LockEndReason};
+use crate::event_queue::ScheduledEvent;
 use crate::fault::{FaultKind, Target};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
@@ -20,11 +20,11 @@ struct StoredKey {
     client: ClientId,
     value: LockValue,
     /// The first reading of a wall clock at which the key is gone.
-    gone: Time,
+    expires_at: Time,
     /// The reading before which a release does not free it.
-    held_until: Time,
+    min_hold_until: Time,
     /// Why it is gone when its time is over.
-    ends_as: Ended,
+    expiry_reason: LockEndReason,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -32,147 +32,165 @@ struct Server {
     clock: Clock,
     key: Option<StoredKey>,
     /// How many faults keep it down.
-    down: u8,
+    active_crashes: u8,
 }
 
 /// What a single server knows.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-struct Memory {
+struct Snapshot {
     key: Option<StoredKey>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
     /// The last period that was claimed.
-    claimed: Option<Period>,
+    last_claimed_period: Option<Period>,
 }
 
 /// The replica of a single server, which hears of everything some time later.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Replica {
     lag: Duration,
-    known: Memory,
+    applied: Snapshot,
     /// What it will hear, and when, the earliest first.
-    on_its_way: Vec<(Time, Memory)>,
+    in_flight: Vec<(Time, Snapshot)>,
 }
 
 impl Replica {
     /// What it knows at `now`.
-    fn knows(&mut self, now: Time) -> Memory {
-        let heard = self.on_its_way.partition_point(|(at, _)| *at <= now);
-        if let Some((_, last)) = self.on_its_way.drain(..heard).next_back() {
-            self.known = last;
+    fn catch_up(&mut self, now: Time) -> Snapshot {
+        let heard = self.in_flight.partition_point(|(at, _)| *at <= now);
+        if let Some((_, last)) = self.in_flight.drain(..heard).next_back() {
+            self.applied = last;
         }
-        self.known
+        self.applied
     }
 
     /// The primary knows this from `now` on.
-    fn emit(&mut self, now: Time, memory: Memory) {
-        self.knows(now);
-        self.on_its_way.push((now + self.lag, memory));
+    fn enqueue(&mut self, now: Time, memory: Snapshot) {
+        self.catch_up(now);
+        self.in_flight.push((now + self.lag, memory));
     }
 }
 
 /// One or several servers, and who holds the lock according to them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Keys {
+pub struct KeyService {
     servers: Vec<Server>,
     ttl: Duration,
-    hold: Duration,
+    min_hold: Duration,
     /// The clock of each client, if keys go by these. Otherwise it is empty.
     client_clocks: Vec<ClientClock>,
     holder: Option<ClientId>,
     /// The next token of the counter, if there is one.
     next_token: Option<Token>,
     /// The last period that was claimed.
-    claimed: Option<Period>,
+    last_claimed_period: Option<Period>,
     release: ReleaseMode,
-    extend: RenewMode,
+    renew_mode: RenewMode,
     replica: Option<Replica>,
     /// Old primaries that live on after a replica has taken their place, each with the client that
     /// still talks to it. They make no difference to anybody else.
-    old_primaries: Vec<(ClientId, Keys)>,
+    old_primaries: Vec<(ClientId, KeyService)>,
 }
 
-impl Keys {
+impl KeyService {
     /// This many servers, without keys.
-    pub fn new(rules: KeyRules, servers: u8, clients: u8, ttl: Duration, hold: Duration) -> Keys {
-        let next_token = rules.counts.then_some(Token::FIRST);
-        let known = Memory { key: None, next_token, claimed: None };
-        Keys {
+    pub fn new(
+        rules: KeyRules,
+        servers: u8,
+        clients: u8,
+        ttl: Duration,
+        hold: Duration,
+    ) -> KeyService {
+        let next_token = rules.issues_tokens.then_some(Token::FIRST);
+        let applied = Snapshot { key: None, next_token, last_claimed_period: None };
+        KeyService {
             servers: vec![Server::default(); usize::from(servers)],
             ttl,
-            hold: if rules.keeps_hold { hold } else { Duration::ZERO },
+            min_hold: if rules.enforces_min_hold { hold } else { Duration::ZERO },
             client_clocks: vec![
                 ClientClock::default();
-                if rules.client_time { clients.into() } else { 0 }
+                if rules.uses_client_clocks { clients.into() } else { 0 }
             ],
             holder: None,
             next_token,
-            claimed: None,
+            last_claimed_period: None,
             release: rules.release,
-            extend: rules.extend,
-            replica: rules.lag.map(|lag| Replica { lag, known, on_its_way: Vec::new() }),
+            renew_mode: rules.renew_mode,
+            replica: rules.replication_lag.map(|lag| Replica {
+                lag,
+                applied,
+                in_flight: Vec::new(),
+            }),
             old_primaries: Vec::new(),
         }
     }
 
     /// Handles what a client asks of a server.
-    pub fn request(
+    pub fn handle_request(
         &mut self,
         to: ServerId,
         client: ClientId,
         request: Request,
-        asked: Time,
+        request_sent_at: Time,
         context: &mut Context,
     ) {
         if let Some((_, old)) = self.old_primaries.iter_mut().rfind(|(stays, _)| *stays == client) {
             let nobody = &mut ();
-            return old.request(to, client, request, asked, &mut context.with_observer(nobody));
+            return old.handle_request(
+                to,
+                client,
+                request,
+                request_sent_at,
+                &mut context.with_observer(nobody),
+            );
         }
-        self.check(to, context);
-        let reading = self.reading(to, client, context.now);
+        self.check_expiry(to, context);
+        let reading = self.request_clock_reading(to, client, context.now);
         let period = if let Request::Claim(_, period) = request { Some(period) } else { None };
         if let Request::Acquire(_) | Request::Claim(..) = request {
-            self.end_if_over(to, reading, context);
+            self.delete_if_expired(to, reading, context);
         }
-        let (gone, release, extend) = (self.expiry(reading), self.release, self.extend);
-        let Some(server) = self.servers.get_mut(to.index()).filter(|server| server.down == 0)
+        let (gone, release, extend) = (self.expiry(reading), self.release, self.renew_mode);
+        let Some(server) =
+            self.servers.get_mut(to.index()).filter(|server| server.active_crashes == 0)
         else {
             return;
         };
         let own = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
-                if server.key.is_none() && (period.is_none() || period > self.claimed) =>
+                if server.key.is_none()
+                    && (period.is_none() || period > self.last_claimed_period) =>
             {
-                self.claimed = self.claimed.max(period);
+                self.last_claimed_period = self.last_claimed_period.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
                 self.set_key(to, client, value, token, context);
                 Reply::Granted(token)
             }
-            Request::Get | Request::Swap { .. } | Request::Close => return,
-            Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => Reply::Refused,
+            Request::Get | Request::CompareAndSwap { .. } | Request::Close => return,
+            Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => Reply::Denied,
             Request::Renew(value) if server.key.is_none() && extend == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
-                Reply::Renewed { holds: true }
+                Reply::Renewed { is_holder: true }
             }
             Request::Renew(value) => {
                 let is_blind = extend == RenewMode::Blind;
                 match server
                     .key
                     .as_mut()
-                    .filter(|key| key.gone > reading && (own(key, value) || is_blind))
+                    .filter(|key| key.expires_at > reading && (own(key, value) || is_blind))
                 {
                     Some(key) => {
-                        key.gone = gone;
+                        key.expires_at = gone;
                         let owner = key.client;
                         if owner != client {
-                            let prolonged = EventKind::Prolonged { client: owner, by: client };
+                            let prolonged = EventKind::RenewedByOther { client: owner, by: client };
                             context.emit(Node::Server(to), prolonged);
                         }
-                        self.schedule_check(to, context);
+                        self.schedule_expiry_check(to, context);
                         self.replicate(context);
-                        Reply::Renewed { holds: true }
+                        Reply::Renewed { is_holder: true }
                     }
                     None => Reply::Lost,
                 }
@@ -181,22 +199,27 @@ impl Keys {
                 let present = server.key;
                 let is_own = present.as_ref().is_some_and(|key| own(key, value));
                 if let Some(key) =
-                    server.key.as_mut().filter(|key| is_own && reading < key.held_until)
+                    server.key.as_mut().filter(|key| is_own && reading < key.min_hold_until)
                 {
-                    (key.gone, key.ends_as) = (key.gone.min(key.held_until), Ended::Released);
-                    self.schedule_check(to, context);
+                    (key.expires_at, key.expiry_reason) =
+                        (key.expires_at.min(key.min_hold_until), LockEndReason::Released);
+                    self.schedule_expiry_check(to, context);
                     self.replicate(context);
                 } else if is_own {
-                    self.key_gone(to, Ended::Released, context);
+                    self.delete_key(to, LockEndReason::Released, context);
                 } else if present.is_some() && release == ReleaseMode::Naive {
-                    self.key_gone(to, Ended::Deleted { by: client }, context);
+                    self.delete_key(to, LockEndReason::Deleted { by: client }, context);
                 } else if self.servers.len() == 1 {
                     context.emit(Node::Server(to), EventKind::NothingToRelease { client });
                 }
                 Reply::Released
             }
         };
-        context.send(Node::Server(to), Node::Client(client), Message::Reply { reply, asked });
+        context.send(
+            Node::Server(to),
+            Node::Client(client),
+            Message::Reply { reply, request_sent_at },
+        );
     }
 
     /// A replica takes the place of the primary. It does not have the primary's faults, such as a
@@ -206,38 +229,45 @@ impl Keys {
         let (Some(replica), Some(server)) = (&mut self.replica, self.servers.first_mut()) else {
             return;
         };
-        let known = replica.knows(context.now);
+        let known = replica.catch_up(context.now);
         // Another replica has heard as much, and goes on from there.
-        replica.on_its_way.clear();
-        context.emit(Node::Server(PRIMARY), EventKind::Promoted { behind: replica.lag });
+        replica.in_flight.clear();
+        context.emit(Node::Server(PRIMARY), EventKind::ReplicaPromoted { lag: replica.lag });
         server.clock = Clock::default();
-        let was_down = std::mem::take(&mut server.down) > 0;
+        let was_down = std::mem::take(&mut server.active_crashes) > 0;
         // The old primary does not come back in the replica's place.
-        let comeback = Scheduled::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
+        let comeback = ScheduledEvent::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
         context.event_queue.cancel(|what| *what == comeback);
         let lost = server.key;
-        let key = known.key.filter(|key| key.gone > self.slowest_reading(PRIMARY, context.now));
+        let key = known
+            .key
+            .filter(|key| key.expires_at > self.slowest_clock_reading(PRIMARY, context.now));
         if lost.map(|key| key.value) != key.map(|key| key.value) {
-            self.key_gone(PRIMARY, Ended::Forgotten, context);
+            self.delete_key(PRIMARY, LockEndReason::StateLost, context);
         }
-        (self.next_token, self.claimed) = (known.next_token, known.claimed);
-        self.remember(PRIMARY, key, context);
+        (self.next_token, self.last_claimed_period) = (known.next_token, known.last_claimed_period);
+        self.restore_key(PRIMARY, key, context);
         if was_down {
             context.emit(Node::Server(PRIMARY), EventKind::ServerUp);
         }
     }
 
     /// A replica takes over, but the primary lives on for one of the clients.
-    pub fn split(&mut self, client: ClientId, length: Option<Duration>, context: &mut Context) {
-        let primary = Keys { replica: None, old_primaries: Vec::new(), ..self.clone() };
+    pub fn begin_split_brain(
+        &mut self,
+        client: ClientId,
+        duration: Option<Duration>,
+        context: &mut Context,
+    ) {
+        let primary = KeyService { replica: None, old_primaries: Vec::new(), ..self.clone() };
         self.promote_replica(context);
-        let lives_on = EventKind::LivesOn { client, length };
+        let lives_on = EventKind::SplitBrainBegan { client, duration };
         context.emit(Node::Server(ServerId::FIRST), lives_on);
         self.old_primaries.push((client, primary));
     }
 
     /// Whether an old primary lives on.
-    pub fn is_split(&self) -> bool {
+    pub fn has_split_brain(&self) -> bool {
         !self.old_primaries.is_empty()
     }
 
@@ -245,63 +275,68 @@ impl Keys {
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         if let Some(index) = self.old_primaries.iter().rposition(|(stays, _)| *stays == client) {
             self.old_primaries.remove(index);
-            context.emit(Node::Server(ServerId::FIRST), EventKind::SteppedDown { client });
+            context.emit(Node::Server(ServerId::FIRST), EventKind::SplitBrainEnded { client });
         }
     }
 
     /// A server has this key from now on, though its client may have given it back.
-    fn remember(&mut self, id: ServerId, key: Option<StoredKey>, context: &mut Context) {
+    fn restore_key(&mut self, id: ServerId, key: Option<StoredKey>, context: &mut Context) {
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = key;
         }
         if let Some(StoredKey { client, .. }) = key.filter(|_| self.holder.is_none()) {
             self.holder = Some(client);
-            context.emit(Node::Server(id), EventKind::Remembered { client });
+            context.emit(Node::Server(id), EventKind::StaleLockRestored { client });
         }
-        self.schedule_check(id, context);
+        self.schedule_expiry_check(id, context);
     }
 
     /// Tells the replica, if there is one, what the primary knows now.
     fn replicate(&mut self, context: &Context) {
         let key = self.servers.first().and_then(|server| server.key);
         if let Some(replica) = &mut self.replica {
-            let (next_token, claimed) = (self.next_token, self.claimed);
-            replica.emit(context.now, Memory { key, next_token, claimed });
+            let (next_token, last_claimed_period) = (self.next_token, self.last_claimed_period);
+            replica.enqueue(context.now, Snapshot { key, next_token, last_claimed_period });
         }
     }
 
     /// A server dies, and forgets its key and its counter.
-    pub fn stop(&mut self, id: ServerId, down: Option<Duration>, context: &mut Context) {
+    pub fn crash_server(
+        &mut self,
+        id: ServerId,
+        downtime: Option<Duration>,
+        context: &mut Context,
+    ) {
         let Some(server) = self.servers.get_mut(id.index()) else {
             return;
         };
-        server.down += 1;
-        if server.down == 1 {
-            context.emit(Node::Server(id), EventKind::ServerDown { down });
+        server.active_crashes += 1;
+        if server.active_crashes == 1 {
+            context.emit(Node::Server(id), EventKind::ServerDown { downtime });
         }
-        self.reset_other_keys();
-        self.key_gone(id, Ended::Forgotten, context);
+        self.reset_auxiliary_keys();
+        self.delete_key(id, LockEndReason::StateLost, context);
     }
 
     /// All servers restart, and have lost their keys and their counter. A replica follows them.
-    pub fn forget(&mut self, context: &mut Context) {
-        self.reset_other_keys();
+    pub fn lose_all_data(&mut self, context: &mut Context) {
+        self.reset_auxiliary_keys();
         for id in ServerId::first(self.servers.len() as u8) {
-            self.key_gone(id, Ended::Forgotten, context);
+            self.delete_key(id, LockEndReason::StateLost, context);
         }
         self.replicate(context);
     }
 
     /// Forgets what a server stores beside the lock.
-    fn reset_other_keys(&mut self) {
-        (self.next_token, self.claimed) = (self.next_token.map(|_| Token::FIRST), None);
+    fn reset_auxiliary_keys(&mut self) {
+        (self.next_token, self.last_claimed_period) = (self.next_token.map(|_| Token::FIRST), None);
     }
 
     /// Deletes a client's key on every server.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         for id in ServerId::first(self.servers.len() as u8) {
             if self.servers[id.index()].key.is_some_and(|key| key.client == client) {
-                self.key_gone(id, Ended::Revoked, context);
+                self.delete_key(id, LockEndReason::Revoked, context);
             }
         }
     }
@@ -312,20 +347,22 @@ impl Keys {
     }
 
     /// Whether every server has a key with this value.
-    pub fn stores(&self, value: Option<LockValue>) -> bool {
+    pub fn all_servers_store(&self, value: Option<LockValue>) -> bool {
         self.servers.iter().all(|server| server.key.is_some_and(|key| Some(key.value) == value))
     }
 
     /// Whether a server runs.
     pub fn is_up(&self, id: ServerId) -> bool {
-        self.servers.get(id.index()).is_some_and(|server| server.down == 0)
+        self.servers.get(id.index()).is_some_and(|server| server.active_crashes == 0)
     }
 
     /// A server that died takes part again.
-    pub fn restart(&mut self, id: ServerId, context: &mut Context) {
-        if let Some(server) = self.servers.get_mut(id.index()).filter(|server| server.down > 0) {
-            server.down -= 1;
-            if server.down == 0 {
+    pub fn restart_server(&mut self, id: ServerId, context: &mut Context) {
+        if let Some(server) =
+            self.servers.get_mut(id.index()).filter(|server| server.active_crashes > 0)
+        {
+            server.active_crashes -= 1;
+            if server.active_crashes == 0 {
                 context.emit(Node::Server(id), EventKind::ServerUp);
                 self.replicate(context);
             }
@@ -340,14 +377,20 @@ impl Keys {
         token: Option<Token>,
         context: &mut Context,
     ) {
-        let reading = self.reading(id, client, context.now);
-        let held_until = if self.hold.is_zero() { Time::ZERO } else { reading + self.hold };
-        let gone = self.expiry(reading);
+        let reading = self.request_clock_reading(id, client, context.now);
+        let min_hold_until =
+            if self.min_hold.is_zero() { Time::ZERO } else { reading + self.min_hold };
+        let expires_at = self.expiry(reading);
         if let Some(server) = self.servers.get_mut(id.index()) {
-            server.key =
-                Some(StoredKey { client, value, gone, held_until, ends_as: Ended::Expired });
+            server.key = Some(StoredKey {
+                client,
+                value,
+                expires_at,
+                min_hold_until,
+                expiry_reason: LockEndReason::Expired,
+            });
         }
-        self.schedule_check(id, context);
+        self.schedule_expiry_check(id, context);
         self.replicate(context);
         if self.servers.len() > 1 {
             context.emit(Node::Server(id), EventKind::KeySet { client, value });
@@ -358,21 +401,21 @@ impl Keys {
         }
     }
 
-    fn key_gone(&mut self, id: ServerId, why: Ended, context: &mut Context) {
+    fn delete_key(&mut self, id: ServerId, reason: LockEndReason, context: &mut Context) {
         let key = self.servers.get_mut(id.index()).and_then(|server| server.key.take());
         let Some(StoredKey { client, .. }) = key else {
             return;
         };
         // The replica still knows what a server forgets when it dies.
-        if why != Ended::Forgotten {
+        if reason != LockEndReason::StateLost {
             self.replicate(context);
         }
         if self.servers.len() > 1 {
-            context.emit(Node::Server(id), EventKind::KeyGone { client, why });
+            context.emit(Node::Server(id), EventKind::KeyRemoved { client, reason });
         }
         if self.holder == Some(client) && !self.has_majority(client) {
             self.holder = None;
-            context.emit(Node::Server(id), EventKind::Ended { client, why });
+            context.emit(Node::Server(id), EventKind::LockEnded { client, reason });
         }
     }
 

@@ -1,11 +1,11 @@
 //! A record that clients change by compare-and-set. The server has no timers.
 
 use crate::context::Context;
-use crate::event::{Ended, EventKind};
+use crate::event::{EventKind, LockEndReason};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Token, Version};
 use crate::protocol::rules::{RecordRules, ReleaseMode};
-use crate::protocol::sessions::server::{ELECTION, SERVICE};
+use crate::protocol::sessions::server::{ELECTION_DURATION, SERVICE_NODE};
 use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -17,59 +17,59 @@ struct Owner {
 
 /// The record and its server.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Record {
+pub struct RecordService {
     release: ReleaseMode,
     owner: Option<Owner>,
     version: Version,
     next_token: Token,
     /// How many elections are going on.
-    elections: u8,
+    active_elections: u8,
     /// Requests that came meanwhile.
-    unheard: Vec<(ClientId, Request, Time)>,
+    buffered_requests: Vec<(ClientId, Request, Time)>,
 }
 
-impl Record {
+impl RecordService {
     /// A record that names nobody.
-    pub fn new(rules: RecordRules) -> Record {
-        Record {
+    pub fn new(rules: RecordRules) -> RecordService {
+        RecordService {
             release: rules.release,
             owner: None,
             version: Version::default(),
             next_token: Token::FIRST,
-            elections: 0,
-            unheard: Vec::new(),
+            active_elections: 0,
+            buffered_requests: Vec::new(),
         }
     }
 
     /// Handles what a client asks.
-    pub fn request(
+    pub fn handle_request(
         &mut self,
         client: ClientId,
         request: Request,
-        asked: Time,
+        request_sent_at: Time,
         context: &mut Context,
     ) {
-        if self.elections > 0 {
-            return self.unheard.push((client, request, asked));
+        if self.active_elections > 0 {
+            return self.buffered_requests.push((client, request, request_sent_at));
         }
         let holder = self.owner.map(|owner| owner.identity);
         let reply = match request {
             Request::Get => Reply::Record { holder, version: self.version },
-            Request::Swap { version, .. } if version != self.version => Reply::Refused,
-            Request::Swap { identity, version, renews } => {
+            Request::CompareAndSwap { version, .. } if version != self.version => Reply::Denied,
+            Request::CompareAndSwap { identity, version, is_renewal } => {
                 let own = self.owner.filter(|owner| owner.identity == identity);
                 let token = own
                     .map_or_else(|| self.take_over(client, identity, context), |owner| owner.token);
                 self.version = version.next();
-                Reply::Swapped { token, renews }
+                Reply::Swapped { token, is_renewal }
             }
             Request::Release(identity) => {
                 if holder == Some(identity) {
-                    self.clear(Ended::Released, context);
+                    self.clear_owner(LockEndReason::Released, context);
                 } else if holder.is_some() && self.release == ReleaseMode::Naive {
-                    self.clear(Ended::Deleted { by: client }, context);
+                    self.clear_owner(LockEndReason::Deleted { by: client }, context);
                 } else {
-                    context.emit(SERVICE, EventKind::NothingToRelease { client });
+                    context.emit(SERVICE_NODE, EventKind::NothingToRelease { client });
                 }
                 Reply::Released
             }
@@ -81,25 +81,25 @@ impl Record {
                 return;
             }
         };
-        context.send(SERVICE, Node::Client(client), Message::Reply { reply, asked });
+        context.send(SERVICE_NODE, Node::Client(client), Message::Reply { reply, request_sent_at });
     }
 
     /// The store loses its leader. Returns how long it takes until there is another one.
     pub fn lose_leader(&mut self, context: &mut Context) -> Duration {
-        self.elections += 1;
-        if self.elections == 1 {
-            context.emit(SERVICE, EventKind::LeaderLost);
+        self.active_elections += 1;
+        if self.active_elections == 1 {
+            context.emit(SERVICE_NODE, EventKind::LeaderLost);
         }
-        ELECTION
+        ELECTION_DURATION
     }
 
     /// A new leader answers what was asked.
     pub fn elect_leader(&mut self, context: &mut Context) {
-        self.elections = self.elections.saturating_sub(1);
-        if self.elections == 0 {
-            context.emit(SERVICE, EventKind::LeaderElected);
-            for (client, request, asked) in std::mem::take(&mut self.unheard) {
-                self.request(client, request, asked, context);
+        self.active_elections = self.active_elections.saturating_sub(1);
+        if self.active_elections == 0 {
+            context.emit(SERVICE_NODE, EventKind::LeaderElected);
+            for (client, request, asked) in std::mem::take(&mut self.buffered_requests) {
+                self.handle_request(client, request, asked, context);
             }
         }
     }
@@ -107,7 +107,7 @@ impl Record {
     /// Somebody clears a client's name.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         if self.holder() == Some(client) {
-            self.clear(Ended::Revoked, context);
+            self.clear_owner(LockEndReason::Revoked, context);
         }
     }
 
@@ -117,17 +117,17 @@ impl Record {
     }
 
     fn take_over(&mut self, client: ClientId, identity: LockValue, context: &mut Context) -> Token {
-        self.clear(Ended::Expired, context);
+        self.clear_owner(LockEndReason::Expired, context);
         let token = self.next_token;
         (self.owner, self.next_token) = (Some(Owner { client, identity, token }), token.next());
-        context.emit(SERVICE, EventKind::Granted { client, token: Some(token) });
+        context.emit(SERVICE_NODE, EventKind::Granted { client, token: Some(token) });
         token
     }
 
-    fn clear(&mut self, why: Ended, context: &mut Context) {
+    fn clear_owner(&mut self, reason: LockEndReason, context: &mut Context) {
         if let Some(Owner { client, .. }) = self.owner.take() {
             self.version = self.version.next();
-            context.emit(SERVICE, EventKind::Ended { client, why });
+            context.emit(SERVICE_NODE, EventKind::LockEnded { client, reason });
         }
     }
 }

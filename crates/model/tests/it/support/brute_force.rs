@@ -3,8 +3,8 @@
 
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{
-    Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, GaveUp,
-    Observer, Outcome, Property, Service, Setup, Start, Time, Trial, World,
+    AbortReason, Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList,
+    Observer, Outcome, Property, SearchExtent, Service, Setup, Start, Time, World,
 };
 use locksim_params::{Params, Resolved, ranges};
 
@@ -96,8 +96,8 @@ impl Observer for Record {
         }
         if let (
             EventKind::Finished
-            | EventKind::GaveUp { why: GaveUp::SessionEnded }
-            | EventKind::Stopped { releases: false }
+            | EventKind::Aborted { reason: AbortReason::SessionEnded }
+            | EventKind::ShutDown { releases: false }
             | EventKind::Crashed,
             Some(client),
         ) = (event.kind, event.client())
@@ -114,7 +114,7 @@ impl Observer for Record {
         }
     }
 
-    fn fault_begins(&mut self, number: usize, at: Time) {
+    fn on_fault_start(&mut self, number: usize, at: Time) {
         self.begun.push((number, at));
     }
 }
@@ -178,11 +178,12 @@ impl All {
         }
         for fault in self.faults(longest) {
             let clashes =
-                |added: &Added| added.is_open && added.fault.starting(fault.start) == fault;
+                |added: &Added| added.is_open && added.fault.with_start(fault.start) == fault;
             if added.iter().any(clashes) {
                 continue;
             }
-            let times = record.times.iter().filter(|at| **at >= from && **at <= ranges::LATEST);
+            let times =
+                record.times.iter().filter(|at| **at >= from && **at <= ranges::MAX_FAULT_START);
             let starts = times.map(|at| (Start::At(*at), *at));
             let stopped = fault
                 .target
@@ -190,7 +191,7 @@ impl All {
                 .filter(|_| matches!(fault.kind, FaultKind::Pause | FaultKind::Crash));
             let writer = fault.target.writer();
             let at_write =
-                stopped.or(writer).map(|client| (Start::on(client, Anchor::Write), from));
+                stopped.or(writer).map(|client| (Start::at_anchor(client, Anchor::Write), from));
             let only_at_write = writer.is_some();
             // Nothing happens to a client that is done.
             let is_over = |at: Time| {
@@ -201,8 +202,8 @@ impl All {
                 .filter(|(_, at)| (!only_at_write || is_retry(*at)) && !is_over(*at))
                 .chain(at_write);
             for (start, at) in starts.collect::<Vec<_>>() {
-                let fault = fault.starting(start);
-                let is_open = fault.has_variable_length();
+                let fault = fault.with_start(start);
+                let is_open = fault.has_variable_duration();
                 let mut added = added.to_vec();
                 added.push(Added { fault, is_open, closed: None });
                 self.go_on(&added, at, left - 1);
@@ -250,7 +251,7 @@ impl All {
         };
         self.tried.begun.push(size.1.last().copied().unwrap_or_default());
         let outcome = Outcome::of(setup);
-        for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.is_in(&outcome)) {
+        for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.occurred_in(&outcome)) {
             let best = &mut self.tried.best[bad as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
                 *best = Some(size.clone());
@@ -266,22 +267,22 @@ impl All {
     fn faults(&self, longest: Duration) -> Vec<Fault> {
         let (setup, scope) = (self.base.setup(), self.scope());
         let by_wall_clock =
-            setup.profile().has_values || matches!(setup.service, Service::ShedLock(_));
+            setup.profile().has_lock_values || matches!(setup.service, Service::ShedLock(_));
         let has_clocks = by_wall_clock || setup.slew.is_some();
         let by_clients =
-            matches!(setup.service, Service::ShedLock(_)) && !self.base.params().dbtime;
+            matches!(setup.service, Service::ShedLock(_)) && !self.base.params().db_time;
         let mut faults = Vec::new();
         for kind in self.kinds.iter() {
             for target in setup.targets(kind) {
                 let is_within_bounds = match kind {
                     FaultKind::Delay => target.writer().is_some(),
-                    FaultKind::Jump => has_clocks && target.client().is_some() == by_clients,
-                    FaultKind::Back => has_clocks,
+                    FaultKind::ClockJump => has_clocks && target.client().is_some() == by_clients,
+                    FaultKind::ClockRollback => has_clocks,
                     _ => true,
                 };
-                let trials = kind.rules().trials.iter().filter(|_| is_within_bounds);
+                let trials = kind.rules().search_extents.iter().filter(|_| is_within_bounds);
                 let extents = trials.flat_map(|trial| match trial {
-                    Trial::AnyLength => vec![Extent::For(longest)],
+                    SearchExtent::AnyDuration => vec![Extent::For(longest)],
                     other => scope.extents(*other),
                 });
                 faults.extend(extents.map(|extent| Fault::new(kind, target, extent)));

@@ -4,9 +4,13 @@ pub mod brute_force;
 pub mod model_checker;
 
 use locksim_model::search::Bounds;
-use locksim_model::{ClientId, EventKind, Policy, ServiceKind, Time, Trace, WorkloadKind};
+use locksim_model::{
+    ClientId, EventKind, ServiceKind, StorageCheckKind, Time, Trace, WorkloadKind,
+};
 use locksim_params::{Key, Params, Resolved};
-use locksim_test_support::{PROMPT, at, first, sample, seconds, small_setups_with};
+use locksim_test_support::{
+    FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with,
+};
 
 /// Random runs with every key that are short enough for a search without shortcuts.
 pub fn search_bases() -> impl Iterator<Item = Resolved> {
@@ -22,12 +26,12 @@ pub fn search_bases() -> impl Iterator<Item = Resolved> {
         // The same goes for services whose takeover takes many steps.
         let (setup, longest) = (run.setup(), run.search_space(Bounds::default()).max_duration());
         setup.workload.kind() == WorkloadKind::Update
-            && (PROMPT.contains(&setup.service.kind()) || longest <= seconds(15))
+            && (FAST_EXPIRY_SERVICES.contains(&setup.service.kind()) || longest <= seconds(15))
             || setup.jitter.is_zero() && longest <= seconds(10)
     };
     bases.filter(is_brief).filter(|run| {
         let trace = Trace::of(*run.setup());
-        trace.events.len() < 50 && trace.end < at(600_000)
+        trace.events.len() < 50 && trace.end < at_millis(600_000)
     })
 }
 
@@ -39,24 +43,31 @@ pub fn c() -> ClientId {
 /// Every service with every policy that it can have.
 pub fn services_and_policies() -> impl Iterator<Item = Params> {
     let all = ServiceKind::ALL.iter().flat_map(|&service| {
-        Policy::ALL.iter().map(move |&storage| Params { service, storage, ..Params::default() })
+        StorageCheckKind::ALL.iter().map(move |&storage| Params {
+            service,
+            storage,
+            ..Params::default()
+        })
     });
-    all.filter(|params| params.allows(params.storage))
+    all.filter(|params| params.supports_policy(params.storage))
 }
 
 /// When an event of this kind first happens to a client.
 pub fn when(trace: &Trace, me: ClientId, kind: EventKind) -> Time {
-    first(trace, |event| event.client() == Some(me) && event.kind == kind)
+    first_event_time(trace, |event| event.client() == Some(me) && event.kind == kind)
 }
 
 /// Returns when the service first grants the lock to a client.
 pub fn granted(trace: &Trace, me: ClientId) -> Time {
-    first(trace, |event| matches!(event.kind, EventKind::Granted { client, .. } if client == me))
+    first_event_time(
+        trace,
+        |event| matches!(event.kind, EventKind::Granted { client, .. } if client == me),
+    )
 }
 
 /// When the first write of a client came to the storage.
 pub fn arrived(trace: &Trace, me: ClientId) -> Time {
-    first(trace, |event| match event.kind {
+    first_event_time(trace, |event| match event.kind {
         EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
             write.client == me
         }

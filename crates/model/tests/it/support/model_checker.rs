@@ -7,7 +7,7 @@
 
 use locksim_model::search::Bounds;
 use locksim_model::{
-    ClientId, Duration, Fault, FaultKind, Judge, Outcome, Property, Setup, Time, World,
+    ClientId, Duration, Fault, FaultKind, Outcome, OutcomeTracker, Property, Setup, Time, World,
 };
 use locksim_params::Resolved;
 use stateright::{Checker, HasDiscoveries, Model};
@@ -35,7 +35,7 @@ pub struct Schedules {
 #[derive(Clone, Debug, PartialEq, Hash)]
 pub struct State {
     world: World,
-    judge: Judge,
+    judge: OutcomeTracker,
     /// How many faults have begun.
     begun: usize,
     /// The faults that have not ended yet. When the others ended makes no difference any more.
@@ -100,14 +100,14 @@ impl Schedules {
     }
 
     fn is_good(&self, state: &State) -> bool {
-        if state.world.next_at().is_some() {
+        if state.world.next_event_time().is_some() {
             // Only the end of a run shows that it is stuck.
             return self.bounds.property == Property::Stuck
-                || !self.bounds.property.is_in(state.judge.so_far());
+                || !self.bounds.property.occurred_in(state.judge.partial_outcome());
         }
-        let end = state.world.end();
-        let outcome: Outcome = state.judge.clone().conclude(end);
-        !self.bounds.property.is_in(&outcome)
+        let end = state.world.run_end();
+        let outcome: Outcome = state.judge.clone().finish(end);
+        !self.bounds.property.occurred_in(&outcome)
     }
 }
 
@@ -119,14 +119,14 @@ impl Model for Schedules {
 
     fn init_states(&self) -> Vec<State> {
         let world = World::new(self.base);
-        let place = world.next_at().map(Place::Step);
-        let judge = Judge::default();
+        let place = world.next_event_time().map(Place::Step);
+        let judge = OutcomeTracker::default();
         let (begun, open, at_write, taken) = (0, Vec::new(), Vec::new(), 0);
         vec![State { world, judge, begun, open, place, at_write, taken }]
     }
 
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
-        if state.world.next_at().is_none() {
+        if state.world.next_event_time().is_none() {
             return;
         }
         actions.push(Action::GoOn);
@@ -193,24 +193,24 @@ impl State {
         };
         self.world.inject(at, fault, &mut self.judge);
         self.begun += 1;
-        if fault.has_variable_length() {
+        if fault.has_variable_duration() {
             self.open.push(Open { at, fault });
         } else {
-            let end = self.world.end_of(at, &fault).unwrap_or(at);
-            self.world.settle(at, &fault, end);
+            let end = self.world.fault_end_time(at, &fault).unwrap_or(at);
+            self.world.set_fault_end(at, &fault, end);
         }
     }
 
     fn can_end(&self, number: usize, to: Time) -> bool {
         let Open { at, fault } = self.open[number];
-        let length = |end: Time| fault.length().saturating_sub(end.since(to));
-        let end = self.world.end_of(at, &fault);
+        let length = |end: Time| fault.duration().saturating_sub(end.since(to));
+        let end = self.world.fault_end_time(at, &fault);
         end.is_some_and(|end| to < end && length(end) > Duration::ZERO)
     }
 
     fn end(&mut self, number: usize, to: Time) {
         let Open { at, fault } = self.open.remove(number);
-        self.world.settle(at, &fault, to);
+        self.world.set_fault_end(at, &fault, to);
     }
 
     fn go_on(&mut self, place: Option<Place>) {
@@ -218,16 +218,16 @@ impl State {
             // A fault that has reached its greatest length ends here.
             for number in (0..self.open.len()).rev() {
                 let Open { at, fault } = self.open[number];
-                if self.world.end_of(at, &fault) == Some(now) {
+                if self.world.fault_end_time(at, &fault) == Some(now) {
                     self.end(number, now);
                 }
             }
         }
         self.world.step(&mut self.judge);
         self.taken = 0;
-        let writer = self.world.about_to_write().find(|id| !self.at_write.contains(id));
+        let writer = self.world.pending_writes().find(|id| !self.at_write.contains(id));
         self.at_write.extend(writer);
-        let next = self.world.next_at().filter(|at| *at > self.world.now());
+        let next = self.world.next_event_time().filter(|at| *at > self.world.now());
         self.place = writer.map(|(id, _)| Place::Write(id)).or(next.map(Place::Step));
     }
 }

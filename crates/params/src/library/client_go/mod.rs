@@ -7,11 +7,11 @@ use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
-    Usage,
+    ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, Note, NoteTopic, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
-use crate::{Params, Shutdown};
+use crate::{Params, ShutdownMode};
 
 /// The fields of `LeaderElectionConfig`. `None` stands for `auto` in a URL.
 struct Settings {
@@ -27,7 +27,7 @@ impl Settings {
             lease_duration: params.lease,
             renew_deadline: params.deadline,
             retry_period: params.interval,
-            release_on_cancel: params.shutdown == Shutdown::Release,
+            release_on_cancel: params.shutdown == ShutdownMode::Release,
         }
     }
 
@@ -43,24 +43,24 @@ impl Settings {
         let jittered_period = self.retry_period.unwrap_or_default() * 6 / 5;
         vec![
             Rule::new(&DEADLINE, self.renew_deadline, Relation::Below, self.lease_duration)
-                .named("LeaseDuration"),
+                .with_bound_name("LeaseDuration"),
             Rule::new(&DEADLINE, self.renew_deadline, Relation::Above, jittered_period)
-                .named("1.2 times RetryPeriod"),
+                .with_bound_name("1.2 times RetryPeriod"),
         ]
     }
 }
 
-const BEHAVIOUR: &str = "controller-runtime has the same settings. The leader renews after \
+const BEHAVIOR: &str = "controller-runtime has the same settings. The leader renews after \
     each RetryPeriod, and stops if that fails for RenewDeadline. With ReleaseOnCancel it first \
     tries to release, and leads on meanwhile.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ClientGo,
     name: "client-go",
     aliases: &["controller-runtime", "kubebuilder", "operator"],
     version: "0.37.2",
-    source: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
+    behavior: BEHAVIOR,
     service: ServiceKind::Kubernetes,
     // The timing is that of the core Kubernetes components.
     defaults: &[
@@ -82,54 +82,54 @@ pub static LIBRARY: Library = Library {
             Unit::Choice(&[("auto", "false"), ("release", "true")]),
         ),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message { text: "Failed to renew lease", symptom: SymptomId::LeaderElectionLost },
-        Message { text: "Error retrieving lease lock", symptom: SymptomId::LeaderElectionLost },
+        LogMessage { text: "Failed to renew lease", symptom: SymptomId::LeaderElectionLost },
+        LogMessage { text: "Error retrieving lease lock", symptom: SymptomId::LeaderElectionLost },
     ],
     remedies: &[
         Remedy {
             name: "Raise RenewDeadline and LeaseDuration",
-            problem: "lease=8&interval=1&deadline=5&scenario=custom&faults=refuse:service:1.5:6",
+            problem_query: "lease=8&interval=1&deadline=5&scenario=custom&faults=refuse:service:1.5:6",
             change: &[(&LEASE, "18"), (&DEADLINE, "15")],
         },
         Remedy {
             name: "Set ReleaseOnCancel",
-            problem: "lease=8&interval=1&deadline=5&scenario=custom&faults=stop:A:1.5",
+            problem_query: "lease=8&interval=1&deadline=5&scenario=custom&faults=stop:A:1.5",
             change: &[(&SHUTDOWN, "release")],
         },
     ],
     outage_remedy: None,
     notes: &[
         Note {
-            topic: Topic::Change(&STORAGE),
+            topic: NoteTopic::Change(&STORAGE),
             text: "An Update of a Kubernetes object does that already, by its resourceVersion. If you \
                 write nothing else, say that your storage checks a version.",
         },
         Note {
-            topic: Topic::Change(&LEASE),
+            topic: NoteTopic::Change(&LEASE),
             text: "In controller-runtime, these are options of the manager, with the same \
                 names. Give all replicas the same values.",
         },
         Note {
-            topic: Topic::Outage,
+            topic: NoteTopic::Outage,
             text: "A request that hangs uses up half of RenewDeadline. So the deadline has \
                 to be twice the outage. With ReleaseOnCancel, the lease needs half a deadline more.",
         },
     ],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Go,
     file: "main.go",
-    text: include_str!("main.go"),
-    usages: &[
-        Usage { name: "leader", title: "A leader", link: "lease=8&interval=1&deadline=5" },
-        Usage {
+    template: include_str!("main.go"),
+    variants: &[
+        Variant { name: "leader", title: "A leader", query: "lease=8&interval=1&deadline=5" },
+        Variant {
             name: "leader",
             title: "A leader with ReleaseOnCancel",
-            link: "lease=8&interval=1&deadline=5&shutdown=release",
+            query: "lease=8&interval=1&deadline=5&shutdown=release",
         },
     ],
 };

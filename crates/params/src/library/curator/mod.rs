@@ -11,8 +11,8 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
-    Usage,
+    ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, Note, NoteTopic, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, MAX_SESSION, TICK};
@@ -52,18 +52,18 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
+const BEHAVIOR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
     ticks. isAcquiredInThisProcess() stays true after the session has expired, so listen for the \
     state LOST. A LeaderLatch stops as soon as its connection drops, and leads again if its \
     session is still there.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Curator,
     name: "Curator",
     aliases: &["LeaderLatch"],
     version: "5.9.0",
-    source: "https://github.com/apache/curator",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/apache/curator",
+    behavior: BEHAVIOR,
     service: ServiceKind::ZooKeeper,
     defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -73,41 +73,41 @@ pub static LIBRARY: Library = Library {
         Field::new("maxSessionTimeout", &MAX_SESSION, Unit::Millis),
         Field::new("tickTime", &TICK, Unit::Millis),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message {
+        LogMessage {
             text: "Session timeout has elapsed while SUSPENDED",
             symptom: SymptomId::RenewalFailed,
         },
-        Message { text: "Session expired event received", symptom: SymptomId::SessionExpired },
+        LogMessage { text: "Session expired event received", symptom: SymptomId::SessionExpired },
     ],
     remedies: &[
         Remedy {
             name: "Raise sessionTimeoutMs",
-            problem: "lease=4&work=3&scenario=custom&faults=pause:A:0.5:7",
+            problem_query: "lease=4&work=3&scenario=custom&faults=pause:A:0.5:7",
             change: &[(&LEASE, "16")],
         },
         Remedy {
             name: "Raise maxSessionTimeout",
-            problem: "lease=16&tick=0.2&work=3&scenario=custom&faults=pause:A:0.5:7",
+            problem_query: "lease=16&tick=0.2&work=3&scenario=custom&faults=pause:A:0.5:7",
             change: &[(&MAX_SESSION, "16")],
         },
     ],
     outage_remedy: None,
     notes: &[Note {
-        topic: Topic::Change(&MAX_SESSION),
+        topic: NoteTopic::Change(&MAX_SESSION),
         text: "Set maxSessionTimeout in zoo.cfg on every server, and restart them. \
                 Otherwise they cut the session short.",
     }],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Java,
     file: "Main.java",
-    text: include_str!("Main.java"),
-    usages: &[
-        Usage { name: "mutex", title: "InterProcessMutex", link: "lease=9" },
-        Usage { name: "leader", title: "LeaderLatch", link: "workload=leader&lease=9" },
+    template: include_str!("Main.java"),
+    variants: &[
+        Variant { name: "mutex", title: "InterProcessMutex", query: "lease=9" },
+        Variant { name: "leader", title: "LeaderLatch", query: "workload=leader&lease=9" },
     ],
 };

@@ -10,7 +10,8 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, RECHECK};
@@ -37,18 +38,18 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "A session renews its lease after each third, up to 0.5 s late. \
+const BEHAVIOR: &str = "A session renews its lease after each third, up to 0.5 s late. \
     Session.Done() can come a second after the next client has the lock. Mutex.Lock checks its own \
     key after a wait. Election.Campaign does not. By default, gRPC waits ever longer before it connects again. \
     The model, like our code, limits that wait.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Etcd,
     name: "etcd’s Go client",
     aliases: &[],
     version: "3.7.4",
-    source: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/etcd-io/etcd/tree/main/client/v3/concurrency",
+    behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
     defaults: &[(&LEASE, "60")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -60,29 +61,29 @@ pub static LIBRARY: Library = Library {
             &RECHECK,
             Unit::Choice(&[("on", "followed by Proclaim"), ("off", "alone")]),
         )
-        .only(When::Leading),
+        .only_when(FieldCondition::Leader),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
-    messages: &[Message {
+    messages: &[LogMessage {
         text: "etcdserver: requested lease not found",
         symptom: SymptomId::SessionExpired,
     }],
     remedies: &[Remedy {
         name: "Raise the TTL",
-        problem: "lease=5&work=3&scenario=custom&faults=pause:A:1:7",
+        problem_query: "lease=5&work=3&scenario=custom&faults=pause:A:1:7",
         change: &[(&LEASE, "15")],
     }],
     outage_remedy: None,
     notes: &[],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Go,
     file: "main.go",
-    text: include_str!("main.go"),
-    usages: &[
-        Usage { name: "mutex", title: "A mutex", link: "lease=5" },
-        Usage { name: "election", title: "An election", link: "workload=leader&lease=5" },
+    template: include_str!("main.go"),
+    variants: &[
+        Variant { name: "mutex", title: "A mutex", query: "lease=5" },
+        Variant { name: "election", title: "An election", query: "workload=leader&lease=5" },
     ],
 };

@@ -5,7 +5,7 @@
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup};
 
-use super::{Field, Library, LibraryId, Note, Remedy, Topic, Unit};
+use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Unit};
 use crate::Params;
 use crate::schema::{LEASE, ONCE, RELEASE, WORKLOAD};
 
@@ -31,17 +31,17 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
+const BEHAVIOR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
     renews it. A task that ends frees the lock, whoever has it. schedule:clear-cache frees it too. \
     onOneServer() lets only one server start the task in each due minute.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Laravel,
     name: "Laravel",
     aliases: &["withoutOverlapping"],
     version: "13",
-    source: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/laravel/framework/tree/13.x/src/Illuminate/Console/Scheduling",
+    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "24h"), (&RELEASE, "naive")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -50,18 +50,18 @@ pub static LIBRARY: Library = Library {
         Field::new("withoutOverlapping", &LEASE, Unit::Minutes),
         Field::new("onOneServer()", &ONCE, Unit::Choice(&[("off", "no"), ("on", "yes")])),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[],
     remedies: &[
         Remedy {
             name: "Call onOneServer()",
-            problem: "scenario=late&pause=2",
+            problem_query: "scenario=late&pause=2",
             change: &[(&ONCE, "on")],
         },
         Remedy {
             name: "Shorten withoutOverlapping",
-            problem: "scenario=crash&every=10m",
+            problem_query: "scenario=crash&every=10m",
             change: &[(&LEASE, "5m")],
         },
     ],
@@ -69,16 +69,16 @@ pub static LIBRARY: Library = Library {
     notes: &[
         Note::LOCK_LOSS_UNREPORTED,
         Note {
-            topic: Topic::Skew,
+            topic: NoteTopic::Skew,
             text: "onOneServer() forgets a due minute after an hour. The model leaves that out.",
         },
-        Note { topic: Topic::Change(&ONCE), text: "All servers need the same cache." },
+        Note { topic: NoteTopic::Change(&ONCE), text: "All servers need the same cache." },
         Note {
-            topic: Topic::Change(&LEASE),
+            topic: NoteTopic::Change(&LEASE),
             text: "The argument of withoutOverlapping() is in minutes.",
         },
         Note {
-            topic: Topic::Unlock,
+            topic: NoteTopic::ManualUnlock,
             text: "Run php artisan schedule:clear-cache. It frees the locks of all tasks.",
         },
     ],

@@ -9,7 +9,8 @@ use locksim_model::{
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
@@ -42,8 +43,9 @@ impl Settings {
     fn configure(&self, setup: &mut Setup) {
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.duration;
-            service.polling.tries = self.retry_count.map(|retries| retries.saturating_add(1));
-            service.polling.retry = self.retry_delay;
+            service.polling.max_attempts =
+                self.retry_count.map(|retries| retries.saturating_add(1));
+            service.polling.retry_delay = self.retry_delay;
             service.nodes = self.servers;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
@@ -63,18 +65,18 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "A waiter throws after retryCount retries, by default after about 2 s. \
+const BEHAVIOR: &str = "A waiter throws after retryCount retries, by default after about 2 s. \
     acquire() does not renew the lock. using() does, but only 0.5 s before its end. It counts the \
     duration from its first try, and so aborts after a long wait. Our code and the model retry \
     outside of using().";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::NodeRedlock,
     name: "node-redlock",
     aliases: &[],
     version: "5.0.0-beta.2",
-    source: "https://github.com/mike-marcacci/node-redlock",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/mike-marcacci/node-redlock",
+    behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
     // `duration` is a required argument, so its default is the simulator's own.
     defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
@@ -85,21 +87,21 @@ pub static LIBRARY: Library = Library {
         Field::new("retryCount", &TRIES, Unit::Retries),
         Field::new("retryDelay", &RETRY, Unit::Millis),
         Field::new("Method", &RENEW, Unit::Choice(&[("auto", "acquire()"), ("on", "using()")]))
-            .only(When::NotLeading),
+            .only_when(FieldCondition::NotLeader),
         Field::new(
             "Redis servers",
             &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message {
+        LogMessage {
             text: "The operation was unable to achieve a quorum during its retry window",
             symptom: SymptomId::WaiterGivesUp,
         },
-        Message {
+        LogMessage {
             text: "Cannot extend an already-expired lock",
             symptom: SymptomId::RenewalFailed,
         },
@@ -107,12 +109,12 @@ pub static LIBRARY: Library = Library {
     remedies: &[
         Remedy {
             name: "Use using()",
-            problem: "lease=3&work=4&tries=100&scenario=normal",
+            problem_query: "lease=3&work=4&tries=100&scenario=normal",
             change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise retryCount",
-            problem: "lease=5&work=3&scenario=normal",
+            problem_query: "lease=5&work=3&scenario=normal",
             change: &[(&TRIES, "31")],
         },
     ],
@@ -120,27 +122,27 @@ pub static LIBRARY: Library = Library {
     notes: &[],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::JavaScript,
     file: "main.mjs",
-    text: include_str!("main.mjs"),
-    usages: &[
-        Usage { name: "update", title: "acquire() on one server", link: "lease=5&tries=200" },
-        Usage {
+    template: include_str!("main.mjs"),
+    variants: &[
+        Variant { name: "update", title: "acquire() on one server", query: "lease=5&tries=200" },
+        Variant {
             name: "update",
             title: "acquire() on five servers",
-            link: "lease=5&tries=200&nodes=5",
+            query: "lease=5&tries=200&nodes=5",
         },
-        Usage {
+        Variant {
             name: "renewing",
             title: "using() on one server",
-            link: "lease=6&tries=200&renew=on",
+            query: "lease=6&tries=200&renew=on",
         },
-        Usage {
+        Variant {
             name: "renewing",
             title: "using() on five servers",
-            link: "lease=6&tries=200&renew=on&nodes=5",
+            query: "lease=6&tries=200&renew=on&nodes=5",
         },
-        Usage { name: "job", title: "A job on one server", link: "workload=cron&lease=5" },
+        Variant { name: "job", title: "A job on one server", query: "workload=cron&lease=5" },
     ],
 };

@@ -11,11 +11,11 @@ use locksim_model::{AbortPolicy, ClientRules, Duration, ServiceKind, SessionClie
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    Field, Language, Library, LibraryId, ManualRemedy, Message, Note, Program, Remedy, SymptomId,
-    Topic, Unit, Usage,
+    ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, ManualRemedy, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{AGAIN, DEADLINE, INTERVAL, LEASE, STORAGE, WORKLOAD};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
 
 /// The timeouts in Patroni's dynamic configuration. `None` stands for `auto` in a URL.
 struct Settings {
@@ -52,31 +52,31 @@ impl Settings {
             Rule::new(&INTERVAL, loop_wait, Relation::AtLeast, Duration::from_secs(1)),
             Rule::new(&DEADLINE, retry_timeout, Relation::AtLeast, Duration::from_secs(3)),
             Rule::new(&LEASE, ttl, Relation::AtLeast, longest_loop)
-                .named("loop_wait + 2 × retry_timeout"),
+                .with_bound_name("loop_wait + 2 × retry_timeout"),
         ]
     }
 }
 
-const BEHAVIOUR: &str = "The primary renews after each loop_wait, and demotes if that fails \
+const BEHAVIOR: &str = "The primary renews after each loop_wait, and demotes if that fails \
     for retry_timeout, or up to 3 s less. \
     Patroni adjusts settings that break its rules, with a warning. If only \
     Patroni dies or freezes, its PostgreSQL takes writes beside the new primary. Set watchdog.mode \
     to required against that. The model leaves out failsafe_mode.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Patroni,
     name: "Patroni",
     aliases: &[],
     version: "4.1.5",
-    source: "https://github.com/patroni/patroni",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/patroni/patroni",
+    behavior: BEHAVIOR,
     service: ServiceKind::Etcd,
     defaults: &[
         (&WORKLOAD, "leader"),
         (&LEASE, "30"),
         (&INTERVAL, "10"),
         (&DEADLINE, "10"),
-        (&AGAIN, "on"),
+        (&RETRY_WORK, "on"),
     ],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),
@@ -85,19 +85,19 @@ pub static LIBRARY: Library = Library {
         Field::new("loop_wait", &INTERVAL, Unit::WholeSeconds),
         Field::new("retry_timeout", &DEADLINE, Unit::WholeSeconds),
     ],
-    adjusts: true,
+    adjusts_invalid_settings: true,
     manages_storage: true,
     messages: &[
-        Message { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
-        Message {
+        LogMessage { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
+        LogMessage {
             text: "demoting self because DCS is not accessible and I was a leader",
             symptom: SymptomId::PrimaryDemoted,
         },
-        Message { text: "Error communicating with DCS", symptom: SymptomId::PrimaryDemoted },
+        LogMessage { text: "Error communicating with DCS", symptom: SymptomId::PrimaryDemoted },
     ],
     remedies: &[Remedy {
         name: "Raise retry_timeout and ttl",
-        problem: "lease=20&interval=2&deadline=4&scenario=custom&faults=refuse:service:1:8",
+        problem_query: "lease=20&interval=2&deadline=4&scenario=custom&faults=refuse:service:1:8",
         change: &[(&LEASE, "30"), (&DEADLINE, "14")],
     }],
     outage_remedy: Some(ManualRemedy {
@@ -108,42 +108,45 @@ pub static LIBRARY: Library = Library {
     }),
     notes: &[
         Note {
-            topic: Topic::Change(&STORAGE),
+            topic: NoteTopic::Change(&STORAGE),
             text: "That is for data outside of this PostgreSQL. If there is none, choose “only work” \
                 for what it guards: only Patroni’s watchdog protects the database itself.",
         },
         Note {
-            topic: Topic::Change(&LEASE),
+            topic: NoteTopic::Change(&LEASE),
             text: "In a running cluster, set them with patronictl edit-config. The file \
                 counts only when the cluster is created.",
         },
-        Note { topic: Topic::Outage, text: "The model leaves out failsafe_mode." },
-        Note { topic: Topic::WaitField, text: "your limit, less the time to promote and reroute" },
+        Note { topic: NoteTopic::Outage, text: "The model leaves out failsafe_mode." },
         Note {
-            topic: Topic::Wait,
+            topic: NoteTopic::FailoverField,
+            text: "your limit, less the time to promote and reroute",
+        },
+        Note {
+            topic: NoteTopic::Failover,
             text: "This ends when a replica has the leader key. Its promotion and the rerouting of \
                 clients come on top. Take their time off the wait that you enter.",
         },
         Note {
-            topic: Topic::Risk,
+            topic: NoteTopic::ResidualRisk,
             text: "If only PostgreSQL crashes, Patroni first tries to restart it, for \
                 primary_start_timeout. That is 300 s by default. Lower it to fit your wait.",
         },
         Note {
-            topic: Topic::Risk,
+            topic: NoteTopic::ResidualRisk,
             text: "If only Patroni dies or freezes, its PostgreSQL takes writes beside the \
                 new primary, until somebody stops it. Set watchdog.mode to required.",
         },
     ],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Python,
     file: "patroni.yml",
-    text: include_str!("patroni.yml"),
-    usages: &[Usage {
+    template: include_str!("patroni.yml"),
+    variants: &[Variant {
         name: "watchdog",
         title: "A primary",
-        link: "lease=20&interval=3&deadline=8",
+        query: "lease=20&interval=3&deadline=8",
     }],
 };

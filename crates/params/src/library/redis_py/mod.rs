@@ -9,7 +9,8 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, RENEW, RETRY};
@@ -29,7 +30,7 @@ impl Settings {
     fn configure(&self, setup: &mut Setup) {
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
-            service.polling.retry = self.sleep;
+            service.polling.retry_delay = self.sleep;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
@@ -41,18 +42,18 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "Without a timeout, the lock never expires. Only your own calls of \
+const BEHAVIOR: &str = "Without a timeout, the lock never expires. Only your own calls of \
     reacquire() renew it. From another thread, they need thread_local=False. A scheduled job needs \
     blocking=False, or the second instance waits and does the job too. A waiter raises while Redis \
     is away. In the model, it is called again.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::RedisPy,
     name: "redis-py",
     aliases: &[],
     version: "8.2.1",
-    source: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/redis/redis-py/blob/master/redis/lock.py",
+    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     defaults: &[(&LEASE, "none"), (&RETRY, "100")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -65,31 +66,31 @@ pub static LIBRARY: Library = Library {
             &RENEW,
             Unit::Choice(&[("auto", "never called"), ("on", "called during the work")]),
         )
-        .only(When::NotLeading),
+        .only_when(FieldCondition::NotLeader),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message {
+        LogMessage {
             text: "Cannot release a lock that's no longer owned",
             symptom: SymptomId::LockNotOwned,
         },
-        Message { text: "LockNotOwnedError", symptom: SymptomId::LockNotOwned },
+        LogMessage { text: "LockNotOwnedError", symptom: SymptomId::LockNotOwned },
     ],
     remedies: &[
         Remedy {
             name: "Set a timeout",
-            problem: "work=1&scenario=custom&faults=crash:A:0.5",
+            problem_query: "work=1&scenario=custom&faults=crash:A:0.5",
             change: &[(&LEASE, "3")],
         },
         Remedy {
             name: "Raise the timeout",
-            problem: "lease=3&work=4&scenario=normal",
+            problem_query: "lease=3&work=4&scenario=normal",
             change: &[(&LEASE, "6")],
         },
         Remedy {
             name: "Call reacquire()",
-            problem: "lease=3&work=4&scenario=normal",
+            problem_query: "lease=3&work=4&scenario=normal",
             change: &[(&RENEW, "on")],
         },
     ],
@@ -97,13 +98,13 @@ pub static LIBRARY: Library = Library {
     notes: &[],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Python,
     file: "main.py",
-    text: include_str!("main.py"),
-    usages: &[
-        Usage { name: "update", title: "A lock", link: "lease=5" },
-        Usage { name: "renewing", title: "A lock with reacquire()", link: "lease=6&renew=on" },
-        Usage { name: "job", title: "A job with blocking=False", link: "workload=cron&lease=5" },
+    template: include_str!("main.py"),
+    variants: &[
+        Variant { name: "update", title: "A lock", query: "lease=5" },
+        Variant { name: "renewing", title: "A lock with reacquire()", query: "lease=6&renew=on" },
+        Variant { name: "job", title: "A job with blocking=False", query: "workload=cron&lease=5" },
     ],
 };

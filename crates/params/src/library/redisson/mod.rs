@@ -7,8 +7,8 @@
 use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup};
 
 use super::{
-    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Topic, Unit,
-    Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, RENEW};
@@ -40,18 +40,18 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "Without a lease time, a watchdog renews the lock after each third, \
+const BEHAVIOR: &str = "Without a lease time, a watchdog renews the lock after each third, \
     even if your thread hangs. Only unlock() tells you that the lock was lost. With Sentinel or a \
     replica in its configuration, lock() waits for that replica, unless it is disconnected. The \
     model has a client with a single address, which never waits.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redisson,
     name: "Redisson",
     aliases: &[],
     version: "4.8.0",
-    source: "https://github.com/redisson/redisson",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/redisson/redisson",
+    behavior: BEHAVIOR,
     service: ServiceKind::Redis,
     defaults: &[(&LEASE, "30"), (&RENEW, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -62,16 +62,16 @@ pub static LIBRARY: Library = Library {
             &RENEW,
             Unit::Choice(&[("off", "with a lease time"), ("on", "without a lease time")]),
         )
-        .only(When::NotLeading)
-        .marked(&["lock.lock("]),
-        Field::new("lockWatchdogTimeout", &LEASE, Unit::Millis).only(When::Renewing),
-        Field::new("leaseTime", &LEASE, Unit::Millis).only(When::NotRenewing),
+        .only_when(FieldCondition::NotLeader)
+        .with_line_markers(&["lock.lock("]),
+        Field::new("lockWatchdogTimeout", &LEASE, Unit::Millis).only_when(FieldCondition::Renewing),
+        Field::new("leaseTime", &LEASE, Unit::Millis).only_when(FieldCondition::NotRenewing),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
-        Message {
+        LogMessage { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
+        LogMessage {
             text: "attempt to unlock lock, not locked by current thread",
             symptom: SymptomId::LockNotOwned,
         },
@@ -79,34 +79,41 @@ pub static LIBRARY: Library = Library {
     remedies: &[
         Remedy {
             name: "Leave out the lease time",
-            problem: "renew=off&lease=3&work=5&scenario=normal",
+            problem_query: "renew=off&lease=3&work=5&scenario=normal",
             change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise lockWatchdogTimeout",
-            problem: "lease=3&work=3&scenario=custom&faults=pause:A:0.5:4",
+            problem_query: "lease=3&work=3&scenario=custom&faults=pause:A:0.5:4",
             change: &[(&LEASE, "9")],
         },
     ],
     outage_remedy: None,
     notes: &[
         Note::LOCK_LOSS_UNREPORTED,
-        Note { topic: Topic::Change(&RENEW), text: "Any lease time would turn that watchdog off." },
         Note {
-            topic: Topic::Outage,
+            topic: NoteTopic::Change(&RENEW),
+            text: "Any lease time would turn that watchdog off.",
+        },
+        Note {
+            topic: NoteTopic::Outage,
             text: "Redisson repeats a failed renewal a few times, so it often survives \
                 more. The model does not count on that.",
         },
     ],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Java,
     file: "Main.java",
-    text: include_str!("Main.java"),
-    usages: &[
-        Usage { name: "watchdog", title: "lock() with the watchdog", link: "lease=9" },
-        Usage { name: "lease-time", title: "lock() with a lease time", link: "lease=5&renew=off" },
-        Usage { name: "job", title: "A job with tryLock()", link: "workload=cron&lease=9" },
+    template: include_str!("Main.java"),
+    variants: &[
+        Variant { name: "watchdog", title: "lock() with the watchdog", query: "lease=9" },
+        Variant {
+            name: "lease-time",
+            title: "lock() with a lease time",
+            query: "lease=5&renew=off",
+        },
+        Variant { name: "job", title: "A job with tryLock()", query: "workload=cron&lease=9" },
     ],
 };

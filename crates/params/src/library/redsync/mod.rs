@@ -10,7 +10,8 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    Field, Language, Library, LibraryId, Message, Program, Remedy, SymptomId, Unit, Usage, When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
+    SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
@@ -38,8 +39,8 @@ impl Settings {
     fn configure(&self, setup: &mut Setup) {
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.expiry;
-            service.polling.tries = self.tries;
-            service.polling.retry = self.retry_delay;
+            service.polling.max_attempts = self.tries;
+            service.polling.retry_delay = self.retry_delay;
             service.nodes = self.servers;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
@@ -53,16 +54,16 @@ impl Settings {
     }
 }
 
-const BEHAVIOUR: &str = "A waiter returns an error after its tries, by default after about 5 \
+const BEHAVIOR: &str = "A waiter returns an error after its tries, by default after about 5 \
     s. Only your own calls of Extend() renew the lock.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redsync,
     name: "redsync",
     aliases: &[],
     version: "4.18.1",
-    source: "https://github.com/go-redsync/redsync",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/go-redsync/redsync",
+    behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
     defaults: &[(&LEASE, "8"), (&TRIES, "32"), (&RETRY, "150"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
@@ -75,36 +76,36 @@ pub static LIBRARY: Library = Library {
             &RENEW,
             Unit::Choice(&[("auto", "never called"), ("on", "called during the work")]),
         )
-        .only(When::NotLeading),
+        .only_when(FieldCondition::NotLeader),
         Field::new(
             "Redis servers",
             &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
     messages: &[
-        Message {
+        LogMessage {
             text: "failed to unlock, lock was already expired",
             symptom: SymptomId::LockNotOwned,
         },
-        Message { text: "lock already taken, locked nodes", symptom: SymptomId::WaiterGivesUp },
+        LogMessage { text: "lock already taken, locked nodes", symptom: SymptomId::WaiterGivesUp },
     ],
     remedies: &[
         Remedy {
             name: "Raise WithExpiry",
-            problem: "lease=3&work=4&tries=100&scenario=normal",
+            problem_query: "lease=3&work=4&tries=100&scenario=normal",
             change: &[(&LEASE, "6")],
         },
         Remedy {
             name: "Call Extend()",
-            problem: "lease=3&work=4&tries=100&scenario=normal",
+            problem_query: "lease=3&work=4&tries=100&scenario=normal",
             change: &[(&RENEW, "on")],
         },
         Remedy {
             name: "Raise WithTries",
-            problem: "work=7&lease=10&scenario=normal",
+            problem_query: "work=7&lease=10&scenario=normal",
             change: &[(&TRIES, "100")],
         },
     ],
@@ -112,27 +113,27 @@ pub static LIBRARY: Library = Library {
     notes: &[],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Go,
     file: "main.go",
-    text: include_str!("main.go"),
-    usages: &[
-        Usage { name: "update", title: "A mutex on one server", link: "lease=5&tries=200" },
-        Usage {
+    template: include_str!("main.go"),
+    variants: &[
+        Variant { name: "update", title: "A mutex on one server", query: "lease=5&tries=200" },
+        Variant {
             name: "update",
             title: "A mutex on five servers",
-            link: "lease=5&tries=200&nodes=5",
+            query: "lease=5&tries=200&nodes=5",
         },
-        Usage {
+        Variant {
             name: "renewing",
             title: "Extend() on one server",
-            link: "lease=6&tries=200&renew=on",
+            query: "lease=6&tries=200&renew=on",
         },
-        Usage {
+        Variant {
             name: "renewing",
             title: "Extend() on five servers",
-            link: "lease=6&tries=200&renew=on&nodes=5",
+            query: "lease=6&tries=200&renew=on&nodes=5",
         },
-        Usage { name: "job", title: "A job with TryLock()", link: "workload=cron&lease=5" },
+        Variant { name: "job", title: "A job with TryLock()", query: "workload=cron&lease=5" },
     ],
 };

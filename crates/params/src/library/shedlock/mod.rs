@@ -9,8 +9,8 @@ use locksim_model::{
 
 use super::settings::{Relation, Rule};
 use super::{
-    Field, Language, Library, LibraryId, Message, Note, Program, Remedy, SymptomId, Unit, Usage,
-    When,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
+    Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, WORKLOAD};
@@ -29,7 +29,7 @@ impl Settings {
         Settings {
             lock_at_most_for: params.lease,
             lock_at_least_for: params.hold,
-            using_db_time: params.dbtime,
+            using_db_time: params.db_time,
             keep_alive: params.renews(),
         }
     }
@@ -37,12 +37,12 @@ impl Settings {
     fn configure(&self, setup: &mut Setup) {
         if let Service::ShedLock(service) = &mut setup.service {
             service.lease = self.lock_at_most_for;
-            service.dbtime = self.using_db_time;
+            service.uses_db_time = self.using_db_time;
         }
         if let Workload::Update { release, .. } | Workload::Cron { release, .. } =
             &mut setup.workload
         {
-            release.hold = self.lock_at_least_for;
+            release.min_hold = self.lock_at_least_for;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
@@ -55,58 +55,58 @@ impl Settings {
         let renewed_lease = self.keep_alive.then_some(self.lock_at_most_for);
         vec![
             Rule::new(&HOLD, self.lock_at_least_for, Relation::AtMost, self.lock_at_most_for)
-                .named("lockAtMostFor"),
+                .with_bound_name("lockAtMostFor"),
             Rule::new(&LEASE, renewed_lease, Relation::AtLeast, Duration::from_secs(30)),
         ]
     }
 }
 
-const BEHAVIOUR: &str = "Each instance tries once when its timer fires. Only \
+const BEHAVIOR: &str = "Each instance tries once when its timer fires. Only \
     KeepAliveLockProvider renews the lock, and it stops for good after one failure. Set \
     usingDbTime(), or a fast clock can end the lock early. The model assumes that a statement \
     fails within a second if the database is away.";
 
-pub static LIBRARY: Library = Library {
+pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ShedLock,
     name: "ShedLock",
     aliases: &[],
     version: "7.10.1",
-    source: "https://github.com/lukas-krecan/ShedLock",
-    behaviour: BEHAVIOUR,
+    source_url: "https://github.com/lukas-krecan/ShedLock",
+    behavior: BEHAVIOR,
     service: ServiceKind::ShedLock,
     defaults: &[(&WORKLOAD, "cron"), (&LEASE, "10m"), (&EVERY, "1h")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
-        Field::new("lockAtMostFor", &LEASE, Unit::Iso),
-        Field::new("lockAtLeastFor", &HOLD, Unit::Iso),
+        Field::new("lockAtMostFor", &LEASE, Unit::Iso8601),
+        Field::new("lockAtLeastFor", &HOLD, Unit::Iso8601),
         Field::new("usingDbTime", &DB_TIME, Unit::Choice(&[("off", "no"), ("on", "yes")]))
-            .marked(&["usingDbTime()"]),
+            .with_line_markers(&["usingDbTime()"]),
         Field::new("KeepAliveLockProvider", &RENEW, Unit::Choice(&[("auto", "no"), ("on", "yes")]))
-            .only(When::NotLeading),
+            .only_when(FieldCondition::NotLeader),
     ],
-    adjusts: false,
+    adjusts_invalid_settings: false,
     manages_storage: false,
-    messages: &[Message { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
+    messages: &[LogMessage { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
     remedies: &[
         Remedy {
             name: "Set lockAtLeastFor",
-            problem: "lease=5&every=10&work=0.5&starts=0,2&dbtime=on&scenario=normal",
+            problem_query: "lease=5&every=10&work=0.5&starts=0,2&dbtime=on&scenario=normal",
             change: &[(&HOLD, "4")],
         },
         Remedy {
             name: "Call usingDbTime()",
-            problem: "lease=2m&every=10m&work=4&starts=0,2&scenario=custom&faults=jump:B:0:180",
+            problem_query: "lease=2m&every=10m&work=4&starts=0,2&scenario=custom&faults=jump:B:0:180",
             change: &[(&DB_TIME, "on")],
         },
         Remedy {
             name: "Raise lockAtMostFor",
-            problem: "lease=3&every=20&work=5&starts=0,4&dbtime=on&scenario=normal",
+            problem_query: "lease=3&every=20&work=5&starts=0,4&dbtime=on&scenario=normal",
             change: &[(&LEASE, "8")],
         },
         Remedy {
             name: "Use KeepAliveLockProvider",
-            problem: "lease=30&every=2m&work=36&starts=0,33&dbtime=on&scenario=normal",
+            problem_query: "lease=30&every=2m&work=36&starts=0,33&dbtime=on&scenario=normal",
             change: &[(&RENEW, "on")],
         },
     ],
@@ -114,17 +114,17 @@ pub static LIBRARY: Library = Library {
     notes: &[Note::LOCK_LOSS_UNREPORTED],
 };
 
-pub static PROGRAM: Program = Program {
+pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     language: Language::Java,
     file: "Main.java",
-    text: include_str!("Main.java"),
-    usages: &[
-        Usage { name: "job", title: "A job", link: "lease=5&dbtime=on" },
-        Usage {
+    template: include_str!("Main.java"),
+    variants: &[
+        Variant { name: "job", title: "A job", query: "lease=5&dbtime=on" },
+        Variant {
             name: "keep-alive",
             title: "A job with KeepAliveLockProvider",
-            link: "lease=30&dbtime=on&renew=on",
+            query: "lease=30&dbtime=on&renew=on",
         },
-        Usage { name: "client-clock", title: "A job without usingDbTime()", link: "lease=5" },
+        Variant { name: "client-clock", title: "A job without usingDbTime()", query: "lease=5" },
     ],
 };

@@ -2,13 +2,15 @@
 //!
 //! Everything here is a function of a query, of the choices, and of the site's address.
 
-mod choices;
 mod escape;
 mod host;
+mod merge;
+mod options;
 mod snippet;
-mod steering;
 
-pub use choices::{Choices, Freedom};
 pub use host::Host;
-pub use snippet::{File, address, file, height, single_file, site, snippet};
-pub use steering::steered;
+pub use merge::merge_queries;
+pub use options::{EditScope, EmbedOptions};
+pub use snippet::{
+    SupportFile, figure_height, figure_url, single_file, site_url, snippet, support_file,
+};

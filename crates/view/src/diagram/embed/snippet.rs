@@ -2,21 +2,21 @@
 
 use locksim_params::{Query, ResolvedQuery, schema};
 
-use super::choices::Choices;
 use super::escape;
 use super::host::Host;
+use super::options::EmbedOptions;
 use crate::diagram;
 use crate::diagram::export;
 use crate::diagram::palette::Theme;
-use crate::diagram::scene::{Place, Scene};
-use crate::text::{after_scenario, circumstances};
+use crate::diagram::scene::{Placement, Scene};
+use crate::text::{describe_non_defaults, scenario_suffix};
 
 /// The folder with everything that embedding pages rely on, below the site's address.
-const VERSION: &str = "v1/";
+const VERSION_DIR: &str = "v1/";
 
 /// A file that a snippet needs in the embedder's site.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct File {
+pub struct SupportFile {
     /// Where it goes in the embedder's site.
     pub name: &'static str,
     /// What is in it.
@@ -24,29 +24,29 @@ pub struct File {
 }
 
 /// The address of the site, from that of one of its pages.
-pub fn site(page: &str) -> &str {
+pub fn site_url(page: &str) -> &str {
     let page = page.split(['?', '#']).next().unwrap_or_default();
     page.rfind('/').map_or(page, |last| &page[..=last])
 }
 
 /// The address of a figure, below the address of the site, which ends with a slash.
-pub fn address(site: &str, query: &Query) -> String {
+pub fn figure_url(site: &str, query: &Query) -> String {
     let query = query.print();
     let mark = if query.is_empty() { "" } else { "?" };
-    [site, VERSION, mark, &query].concat()
+    [site, VERSION_DIR, mark, &query].concat()
 }
 
 /// A run as a snippet.
-pub fn snippet(site: &str, run: &Query, choices: &Choices) -> String {
+pub fn snippet(site: &str, run: &Query, choices: &EmbedOptions) -> String {
     // The animation would give the answer away.
     let is_link = choices.host == Host::Readme && choices.question.is_some();
     let template =
         if is_link { include_str!("templates/link.md") } else { choices.host.template() };
-    fill(template, site, run, choices)
+    fill_template(template, site, run, choices)
 }
 
 /// The file that the host needs once, if it needs one.
-pub fn file(site: &str, choices: &Choices) -> Option<File> {
+pub fn support_file(site: &str, choices: &EmbedOptions) -> Option<SupportFile> {
     let files = [
         (
             Host::Hugo,
@@ -56,23 +56,23 @@ pub fn file(site: &str, choices: &Choices) -> Option<File> {
         (Host::Next, "lock-simulator.d.ts", include_str!("templates/next.d.ts")),
     ];
     let (_, name, template) = files.into_iter().find(|(host, ..)| *host == choices.host)?;
-    Some(File { name, text: fill(template, site, &Query::default(), choices) })
+    Some(SupportFile { name, text: fill_template(template, site, &Query::default(), choices) })
 }
 
 /// A figure as one HTML file. `blank` is the site's `v1/single.html`; nothing, if it is another page.
-pub fn single_file(blank: &str, site: &str, run: &Query, choices: &Choices) -> Option<String> {
+pub fn single_file(blank: &str, site: &str, run: &Query, choices: &EmbedOptions) -> Option<String> {
     let (start, rest) = blank.split_once("<title>")?;
     let (middle, end) = rest.split_once("</title>")?.1.split_once("<!--picture-->")?;
-    let head = fill(include_str!("templates/saved-head.html"), site, run, choices);
-    let body = fill(include_str!("templates/saved-body.html"), site, run, choices);
+    let head = fill_template(include_str!("templates/saved-head.html"), site, run, choices);
+    let body = fill_template(include_str!("templates/saved-body.html"), site, run, choices);
     Some([start, &head, middle, &body, end].concat())
 }
 
 /// Replaces the placeholders of a template. It reads the template once, so that no title is taken
 /// for a placeholder.
-fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
+fn fill_template(template: &str, site: &str, run: &Query, choices: &EmbedOptions) -> String {
     let query = choices.query(run);
-    let title = choices.name(query.run());
+    let title = choices.figure_title(query.run());
     let printed = query.print();
     // No character of a printed query needs escaping.
     let attributes = |quoted_title: String| -> String {
@@ -81,17 +81,17 @@ fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
         keys.map(|(name, value)| format!(" {name}=\"{value}\"")).chain(title).collect()
     };
     let part = |part: &str| match part {
-        "address" => escape::attribute(&address(site, &query)),
+        "address" => escape::attribute(&figure_url(site, &query)),
         "animation" => export::file_name(query.run(), "gif"),
         "attributes" => attributes(format!("\"{}\"", escape::text(&title))),
-        "height" => height(&query).to_string(),
+        "height" => figure_height(&query).to_string(),
         "parameters" => attributes(escape::shortcode(&title)),
-        "picture" => diagram::file(
-            &diagram::plain(&Scene::of(&query, Place::Embedded), query.view.quiz),
+        "picture" => diagram::svg_file(
+            &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), query.view.quiz),
             Theme::Light,
         ),
         "query" => escape::attribute(&printed),
-        "script" => escape::attribute(&script(site, choices)),
+        "script" => escape::attribute(&script_url(site, choices)),
         "site" => escape::attribute(site),
         "title" => escape::text(&title),
         text => text.into(),
@@ -100,31 +100,31 @@ fn fill(template: &str, site: &str, run: &Query, choices: &Choices) -> String {
 }
 
 /// The address of the script that defines the element.
-fn script(site: &str, choices: &Choices) -> String {
+fn script_url(site: &str, choices: &EmbedOptions) -> String {
     match choices.package {
         Some(name) => {
             format!("https://cdn.jsdelivr.net/npm/{name}@{}/embed.js", env!("CARGO_PKG_VERSION"))
         }
-        None => [site, VERSION, "embed.js"].concat(),
+        None => [site, VERSION_DIR, "embed.js"].concat(),
     }
 }
 
 /// The height that a figure needs at any width, in pixels. It is at least `LEAST`, which is enough
 /// for the default run.
-pub fn height(query: &ResolvedQuery) -> u32 {
+pub fn figure_height(query: &ResolvedQuery) -> u32 {
     /// The widths of a wide and of a narrow figure, each with the height of all that is above and
     /// below its picture, in pixels, and with the letters that fit a line of small print.
-    const AROUND: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
-    const LEAST: u32 = 420;
-    let (scene, controls) = (Scene::of(query, Place::Embedded), query.view.controls);
+    const BREAKPOINTS: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
+    const MIN_HEIGHT: u32 = 420;
+    let (scene, controls) = (Scene::of(query, Placement::Embedded), query.view.controls);
     // Faults and options make the sentence longer.
     let letters =
-        [circumstances(query.run()), after_scenario(query.run())].concat().chars().count();
-    let heights = AROUND.map(|(width, around, line)| {
-        (scene.still(width).height + around) as u32 + 24 * letters.div_ceil(line) as u32
+        [describe_non_defaults(query.run()), scenario_suffix(query.run())].concat().chars().count();
+    let heights = BREAKPOINTS.map(|(width, around, line)| {
+        (scene.static_diagram(width).height + around) as u32 + 24 * letters.div_ceil(line) as u32
     });
     let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
     let tools = if controls.has("tools") { 90 } else { 0 };
 
-    (heights.into_iter().fold(LEAST, u32::max) + sentence + tools).next_multiple_of(10)
+    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + sentence + tools).next_multiple_of(10)
 }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use gif::{DisposalMethod, Encoder, EncodingError, Frame, Repeat};
 
-use crate::diagram::palette::{Ink, Rgb, Theme};
+use crate::diagram::palette::{ColorRole, Rgb, Theme};
 
 /// The index of the transparent colour, for pixels that are the same as in the frame before.
-const UNCHANGED: u8 = u8::MAX;
+const TRANSPARENT_INDEX: u8 = u8::MAX;
 
 /// A GIF that plays in a loop. It takes one frame at a time, so that a page stays responsive.
 pub struct Gif {
@@ -15,8 +15,8 @@ pub struct Gif {
     size: (u16, u16),
     palette: Vec<[u8; 3]>,
     /// The nearest entry of the palette, for each colour that has occurred.
-    nearest: BTreeMap<[u8; 3], u8>,
-    previous: Vec<[u8; 4]>,
+    index_cache: BTreeMap<[u8; 3], u8>,
+    previous_frame: Vec<[u8; 4]>,
 }
 
 impl Gif {
@@ -29,8 +29,14 @@ impl Gif {
         let palette = palette();
         let mut encoder = Encoder::new(Vec::new(), width, height, palette.as_flattened())?;
         encoder.set_repeat(Repeat::Infinite)?;
-        let previous = vec![[0; 4]; usize::from(width) * usize::from(height)];
-        Ok(Gif { encoder, size: (width, height), palette, nearest: BTreeMap::new(), previous })
+        let previous_frame = vec![[0; 4]; usize::from(width) * usize::from(height)];
+        Ok(Gif {
+            encoder,
+            size: (width, height),
+            palette,
+            index_cache: BTreeMap::new(),
+            previous_frame,
+        })
     }
 
     /// Adds a frame of opaque RGBA pixels in the light theme, shown for some milliseconds.
@@ -38,14 +44,14 @@ impl Gif {
     /// # Errors
     ///
     /// If the frame has too few pixels.
-    pub fn add(&mut self, rgba: &[u8], milliseconds: u16) -> Result<(), EncodingError> {
-        let pixels = rgba.as_chunks().0.iter().zip(&mut self.previous);
+    pub fn add_frame(&mut self, rgba: &[u8], milliseconds: u16) -> Result<(), EncodingError> {
+        let pixels = rgba.as_chunks().0.iter().zip(&mut self.previous_frame);
         let indices = pixels.map(|(&pixel, previous)| {
             if std::mem::replace(previous, pixel) == pixel {
-                return UNCHANGED;
+                return TRANSPARENT_INDEX;
             }
             let [colour @ .., _] = pixel;
-            *self.nearest.entry(colour).or_insert_with(|| nearest(&self.palette, colour))
+            *self.index_cache.entry(colour).or_insert_with(|| nearest_index(&self.palette, colour))
         });
         self.encoder.write_frame(&Frame {
             width: self.size.0,
@@ -53,7 +59,7 @@ impl Gif {
             buffer: indices.collect(),
             delay: milliseconds / 10,
             dispose: DisposalMethod::Keep,
-            transparent: Some(UNCHANGED),
+            transparent: Some(TRANSPARENT_INDEX),
             ..Frame::default()
         })
     }
@@ -72,19 +78,22 @@ impl Gif {
 /// to frame.
 fn palette() -> Vec<[u8; 3]> {
     let shades = (0..6).flat_map(|sixths: u16| {
-        Ink::all().map(move |ink| {
-            let Rgb(red, green, blue) = ink.colour(Theme::Light);
+        ColorRole::all().map(move |ink| {
+            let Rgb(red, green, blue) = ink.color(Theme::Light);
             [red, green, blue].map(|part| part + (u16::from(255 - part) * sixths / 6) as u8)
         })
     });
-    shades.take(UNCHANGED.into()).collect()
+    shades.take(TRANSPARENT_INDEX.into()).collect()
 }
 
-fn nearest(palette: &[[u8; 3]], colour: [u8; 3]) -> u8 {
+fn nearest_index(palette: &[[u8; 3]], colour: [u8; 3]) -> u8 {
     let distance = |entry: &[u8; 3]| -> u32 {
         entry.iter().zip(colour).map(|(one, other)| u32::from(one.abs_diff(other)).pow(2)).sum()
     };
-    (0..UNCHANGED).zip(palette).min_by_key(|(_, entry)| distance(entry)).map_or(0, |(at, _)| at)
+    (0..TRANSPARENT_INDEX)
+        .zip(palette)
+        .min_by_key(|(_, entry)| distance(entry))
+        .map_or(0, |(at, _)| at)
 }
 
 #[cfg(test)]
@@ -93,11 +102,11 @@ mod tests {
 
     #[test]
     fn inks_keep_their_colour_and_a_frame_has_only_what_has_changed() {
-        let Rgb(red, green, blue) = Ink::Bad.colour(Theme::Light);
+        let Rgb(red, green, blue) = ColorRole::Danger.color(Theme::Light);
         let (paper, bad) = ([255; 4], [red, green, blue, 255]);
         let mut gif = Gif::new(2, 1).expect("a GIF");
-        gif.add(&[paper, paper].concat(), 3_000).expect("a frame");
-        gif.add(&[paper, bad].concat(), 80).expect("a frame");
+        gif.add_frame(&[paper, paper].concat(), 3_000).expect("a frame");
+        gif.add_frame(&[paper, bad].concat(), 80).expect("a frame");
         let file = gif.finish().expect("a file");
         let mut options = gif::DecodeOptions::new();
         options.set_color_output(gif::ColorOutput::RGBA);

@@ -5,16 +5,16 @@ use locksim_model::{Event, EventKind, Trace};
 use locksim_params::Keyword;
 use serde_json::{Map, Value, json as value};
 
-use crate::text::{Line, Verdict, actor_name, log, verdict};
+use crate::text::{LogLine, Verdict, actor_name, step_log, verdict};
 
 /// A run as JSON: its query, verdict and outcome, the places of the events that prove each fact, and the
 /// events, with a sentence where the log tells of them.
 pub fn json(run: &Run, query: &str) -> String {
     let trace = &run.trace;
-    let lines = log(run);
-    let text = |event: usize| told(&lines, event).map(|line| &line.text);
+    let lines = step_log(run);
+    let text = |event: usize| line_for_event(&lines, event).map(|line| &line.text);
     let mut outcome = value!(trace.outcome);
-    outcome["headline"] = trace.outcome.class().word().into();
+    outcome["headline"] = trace.outcome.class().keyword().into();
     let events: Vec<Value> = trace
         .events
         .iter()
@@ -24,7 +24,7 @@ pub fn json(run: &Run, query: &str) -> String {
     let proofs = trace.proofs();
     let proofs: Map<String, Value> = proofs
         .iter()
-        .filter_map(|proof| Some((proof.property.proof_key()?.into(), value!(proof.events))))
+        .filter_map(|proof| Some((proof.property.proof_json_key()?.into(), value!(proof.events))))
         .collect();
     let Verdict { title, reason, causes, .. } = verdict(run, &explain(run));
     let verdict = value!({ "title": title, "reason": reason, "causes": causes });
@@ -53,6 +53,6 @@ fn name_and_details(kind: &EventKind) -> (String, Value) {
 }
 
 /// The step that tells of an event. Steps are in the order of what they tell.
-fn told(lines: &[Line], event: usize) -> Option<&Line> {
-    lines.binary_search_by_key(&event, |line| line.event).ok().map(|place| &lines[place])
+fn line_for_event(lines: &[LogLine], event: usize) -> Option<&LogLine> {
+    lines.binary_search_by_key(&event, |line| line.event_index).ok().map(|place| &lines[place])
 }

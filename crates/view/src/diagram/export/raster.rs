@@ -11,7 +11,7 @@ use resvg::usvg::{Options, Tree};
 /// # Panics
 ///
 /// If the text is not SVG, or the size is zero.
-pub fn pixels(svg: &str, (width, height): (u32, u32)) -> Pixmap {
+pub fn rasterize(svg: &str, (width, height): (u32, u32)) -> Pixmap {
     let mut fonts = Database::new();
     fonts.load_font_data(dejavu::sans::regular().into());
     fonts.load_font_data(dejavu::sans::bold().into());

@@ -4,7 +4,7 @@ use std::fmt;
 
 use locksim_params::{KEYS, Key, Resolved, schema};
 
-use crate::text::settings::value;
+use crate::text::settings::format_value;
 
 /// A setting of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -22,7 +22,7 @@ impl fmt::Display for Setting {
 }
 
 /// What a reader has to know of a setup in any case.
-static ALWAYS: [&Key; 6] = [
+static ALWAYS_LISTED_KEYS: [&Key; 6] = [
     &schema::SERVICE,
     &schema::SCENARIO,
     &schema::STORAGE,
@@ -36,12 +36,12 @@ static ALWAYS: [&Key; 6] = [
 pub fn settings(run: &Resolved) -> Vec<Setting> {
     let params = run.params();
     let told = |key: &&&Key| {
-        let usual = ALWAYS.contains(key);
-        (key.matters)(params) && (usual || params.get(key) != key.default())
+        let usual = ALWAYS_LISTED_KEYS.contains(key);
+        (key.is_relevant)(params) && (usual || params.get(key) != key.default_value())
     };
     KEYS.iter()
         .filter(told)
-        .filter_map(|key| Some(Setting { name: key.label?, value: value(key, run) }))
+        .filter_map(|key| Some(Setting { name: key.label?, value: format_value(key, run) }))
         .collect()
 }
 
@@ -51,7 +51,7 @@ mod tests {
 
     use super::*;
 
-    fn said(link: &str) -> String {
+    fn settings_text(link: &str) -> String {
         let (query, notices) = Query::parse(link);
         assert!(notices.is_empty(), "{notices:?}");
         settings(query.run()).iter().map(Setting::to_string).collect::<Vec<String>>().join("; ")
@@ -60,12 +60,12 @@ mod tests {
     #[test]
     fn the_usual_settings_are_always_told_and_others_where_they_differ() {
         assert_eq!(
-            said(""),
+            settings_text(""),
             "Lock service: etcd; Scenario: A freezes; The storage checks: nothing; Lease: 5 s; \
              Pause: 8 s; Clients: 2"
         );
         assert_eq!(
-            said(
+            settings_text(
                 "service=redlock&scenario=clock-jump&jitter=2.5&retry=300&clock=slew&slew=800&nodes=7&seed=9"
             ),
             "Lock service: Redlock; Scenario: One server’s clock jumps; The storage checks: nothing; Lease: 5 s; \
@@ -77,24 +77,27 @@ mod tests {
 
     #[test]
     fn another_lease_than_the_one_asked_for_is_told() {
-        assert!(said("lease=0.5").contains("Lease: 0.5 s, of which etcd makes 2 s"));
+        assert!(settings_text("lease=0.5").contains("Lease: 0.5 s, of which etcd makes 2 s"));
     }
 
     #[test]
     fn when_clients_ask_is_told_of_those_who_take_part() {
-        assert!(said("starts=0,2.5").ends_with("Clients ask for the lock: A at 0 s, B at 2.5 s"));
+        assert!(
+            settings_text("starts=0,2.5")
+                .ends_with("Clients ask for the lock: A at 0 s, B at 2.5 s")
+        );
     }
 
     #[test]
     fn a_job_that_differs_is_told() {
-        let said = said("scenario=custom&job=works&pause=3");
+        let said = settings_text("scenario=custom&job=works&pause=3");
         assert!(said.contains("Pause: 3 s"), "{said}");
         assert!(said.ends_with("A’s job: Works as long as the pause"), "{said}");
     }
 
     #[test]
     fn what_makes_no_difference_is_not_told() {
-        assert!(!said("tick=3&t=4&theme=dark").contains("tick"));
-        assert!(!said("scenario=crash&pause=3").contains("Pause"));
+        assert!(!settings_text("tick=3&t=4&theme=dark").contains("tick"));
+        assert!(!settings_text("scenario=crash&pause=3").contains("Pause"));
     }
 }

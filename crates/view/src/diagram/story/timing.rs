@@ -3,61 +3,64 @@
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
 
-use super::{Beat, BeatKind, Story, Weight};
+use super::{Importance, Keyframe, KeyframeKind, Story};
 use crate::diagram::axis::TimeAxis;
-use crate::text::plain_turns;
+use crate::text::uneventful_tenures_caption;
 
 /// The shortest and the longest story, in milliseconds.
-const SHORTEST: f64 = 8_000.0;
-const LONGEST: f64 = 14_000.0;
+const MIN_DURATION_MS: f64 = 8_000.0;
+const MAX_DURATION_MS: f64 = 14_000.0;
 /// If a story is longer than this, in milliseconds, minor points are left out.
-const STRETCHED: f64 = 16_500.0;
+const PRUNE_THRESHOLD_MS: f64 = 16_500.0;
 /// The width of the axis by which distances are measured, in pixels.
-const WIDTH: f64 = 1_000.0;
+const AXIS_WIDTH: f64 = 1_000.0;
 
 /// Gives each turning point its time. If the story gets too long, minor points are merged or left
 /// out.
-pub fn tell(run: &Run, mut beats: Vec<Beat>) -> Story {
-    let axis = TimeAxis::new(&[run], WIDTH);
-    let mut length = lay_out(&mut beats, &axis);
-    if length > STRETCHED {
-        merge_turns(&mut beats);
-        length = lay_out(&mut beats, &axis);
-        for weight in [Weight::Minor, Weight::Usual] {
-            while length > STRETCHED {
-                let is_minor = |beat: &Beat| beat.weight == weight && beat.kind != BeatKind::Turn;
-                let Some(minor) = beats.iter().position(is_minor) else {
+pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
+    let axis = TimeAxis::new(&[run], AXIS_WIDTH);
+    let mut length = assign_times(&mut keyframes, &axis);
+    if length > PRUNE_THRESHOLD_MS {
+        merge_tenures(&mut keyframes);
+        length = assign_times(&mut keyframes, &axis);
+        for weight in [Importance::Minor, Importance::Normal] {
+            while length > PRUNE_THRESHOLD_MS {
+                let is_minor = |beat: &Keyframe| {
+                    beat.importance == weight && beat.kind != KeyframeKind::Tenure
+                };
+                let Some(minor) = keyframes.iter().position(is_minor) else {
                     break;
                 };
-                beats.remove(minor);
-                length = lay_out(&mut beats, &axis);
+                keyframes.remove(minor);
+                length = assign_times(&mut keyframes, &axis);
             }
         }
     }
-    fit(&mut beats, length);
-    let length =
-        beats.last().map_or(0.0, |beat| beat.start + beat.travel + beat.flight + beat.pause);
-    Story { beats, length }
+    scale_to_fit(&mut keyframes, length);
+    let duration_ms = keyframes
+        .last()
+        .map_or(0.0, |beat| beat.start_ms + beat.advance_ms + beat.flight_ms + beat.dwell_ms);
+    Story { keyframes, duration_ms }
 }
 
 /// Sets when each turning point begins, and how long it takes: time runs to it, its message flies,
 /// and its caption can be read. Returns the length of the story in milliseconds.
-fn lay_out(beats: &mut [Beat], axis: &TimeAxis) -> f64 {
+fn assign_times(beats: &mut [Keyframe], axis: &TimeAxis) -> f64 {
     let (mut start, mut at) = (0.0, Time::ZERO);
     for beat in beats {
-        let route = (axis.x(beat.from) - axis.x(at)).max(0.0) / WIDTH;
-        let least = if beat.kind == BeatKind::End { 300.0 } else { 160.0 };
-        beat.since = at;
-        beat.start = start;
-        beat.travel = if route > 0.0 { least + 900.0 * (route * 2.2).min(1.0) } else { 0.0 };
-        beat.flight = match (&beat.message, beat.is_hit()) {
+        let route = (axis.x(beat.from) - axis.x(at)).max(0.0) / AXIS_WIDTH;
+        let least = if beat.kind == KeyframeKind::LeaseExpiry { 300.0 } else { 160.0 };
+        beat.advance_from = at;
+        beat.start_ms = start;
+        beat.advance_ms = if route > 0.0 { least + 900.0 * (route * 2.2).min(1.0) } else { 0.0 };
+        beat.flight_ms = match (&beat.message, beat.is_loss_or_rejection()) {
             (None, _) => 0.0,
             (Some(_), true) => 950.0,
             (Some(_), false) => 500.0,
         };
         let letters = beat.caption.chars().count() as f64;
-        beat.pause = 350.0 + 13.0 * letters + if beat.is_key { 600.0 } else { 0.0 };
-        start += beat.travel + beat.flight + beat.pause;
+        beat.dwell_ms = 350.0 + 13.0 * letters + if beat.is_highlighted { 600.0 } else { 0.0 };
+        start += beat.advance_ms + beat.flight_ms + beat.dwell_ms;
         at = at.max(beat.to);
     }
     start
@@ -65,24 +68,24 @@ fn lay_out(beats: &mut [Beat], axis: &TimeAxis) -> f64 {
 
 /// A client that gets the lock and saves its data, with nothing between, is one turning point; and
 /// so are several such clients in a row.
-fn merge_turns(beats: &mut Vec<Beat>) {
-    let mut merged: Vec<(Beat, Vec<ClientId>)> = Vec::new();
+fn merge_tenures(beats: &mut Vec<Keyframe>) {
+    let mut merged: Vec<(Keyframe, Vec<ClientId>)> = Vec::new();
     for (index, beat) in std::mem::take(beats).into_iter().enumerate() {
         let client = beat.client;
         let follows = merged.last().is_some_and(|(last, _)| {
-            index > 2 && last.kind == BeatKind::Grant && last.client == client
+            index > 2 && last.kind == KeyframeKind::Grant && last.client == client
         });
-        let is_plain = beat.kind == BeatKind::Write && beat.weight != Weight::Great;
+        let is_plain = beat.kind == KeyframeKind::Write && beat.importance != Importance::Major;
         if let (true, true, Some(client)) = (follows, is_plain, client)
             && let Some((grant, _)) = merged.pop()
         {
-            let caption = plain_turns(&[client], grant.is_consequence);
-            let turn = Beat { kind: BeatKind::Turn, caption, ..beat };
+            let caption = uneventful_tenures_caption(&[client], grant.follows_lock_loss);
+            let turn = Keyframe { kind: KeyframeKind::Tenure, caption, ..beat };
             match merged.last_mut() {
-                Some((last, turns)) if last.kind == BeatKind::Turn => {
+                Some((last, turns)) if last.kind == KeyframeKind::Tenure => {
                     turns.push(client);
-                    let caption = plain_turns(turns, false);
-                    *last = Beat { message: None, caption, ..turn };
+                    let caption = uneventful_tenures_caption(turns, false);
+                    *last = Keyframe { message: None, caption, ..turn };
                 }
                 _ => merged.push((turn, vec![client])),
             }
@@ -95,11 +98,11 @@ fn merge_turns(beats: &mut Vec<Beat>) {
 
 /// Stretches or shrinks the story to a length that one likes to watch. Each caption stays until
 /// time has run to the next one. Some have to stay for a least time, whatever the scale.
-fn fit(beats: &mut [Beat], length: f64) {
-    let goal = length.clamp(SHORTEST, LONGEST);
-    let missing = |beats: &[Beat], index: usize, scale: f64| {
-        let next = beats.get(index + 1).map_or(0.0, |next| next.travel);
-        (beats[index].least - scale * (beats[index].pause + next)).max(0.0)
+fn scale_to_fit(beats: &mut [Keyframe], length: f64) {
+    let goal = length.clamp(MIN_DURATION_MS, MAX_DURATION_MS);
+    let missing = |beats: &[Keyframe], index: usize, scale: f64| {
+        let next = beats.get(index + 1).map_or(0.0, |next| next.advance_ms);
+        (beats[index].min_caption_ms - scale * (beats[index].dwell_ms + next)).max(0.0)
     };
     let mut scale = goal / length;
     // The time that some captions need in addition is taken from the others.
@@ -110,10 +113,10 @@ fn fit(beats: &mut [Beat], length: f64) {
     let longer: Vec<f64> = (0..beats.len()).map(|index| missing(beats, index, scale)).collect();
     let mut start = 0.0;
     for (beat, longer) in beats.iter_mut().zip(longer) {
-        beat.start = start;
-        beat.travel *= scale;
-        beat.flight *= scale;
-        beat.pause = beat.pause * scale + longer;
-        start += beat.travel + beat.flight + beat.pause;
+        beat.start_ms = start;
+        beat.advance_ms *= scale;
+        beat.flight_ms *= scale;
+        beat.dwell_ms = beat.dwell_ms * scale + longer;
+        start += beat.advance_ms + beat.flight_ms + beat.dwell_ms;
     }
 }

@@ -2,15 +2,15 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
-use locksim_model::{ClientId, Duration, Ended, Time};
+use locksim_model::{ClientId, Duration, LockEndReason, Time};
 use locksim_params::{PauseMeaning, Scenario};
 
-use super::{Drawing, Layer};
-use crate::diagram::collision::Weight;
-use crate::diagram::metrics::width;
-use crate::diagram::palette::Ink;
-use crate::diagram::shape::{Look, Pen};
-use crate::text::seconds;
+use super::{DiagramBuilder, Layer};
+use crate::diagram::collision::ObstacleKind;
+use crate::diagram::metrics::text_width;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Stroke, Style};
+use crate::text::format_duration;
 
 /// What is changed by pulling.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -41,7 +41,7 @@ impl Handle {
 
 /// Where a handle is in a picture.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Grip {
+pub struct HandlePosition {
     /// The handle.
     pub handle: Handle,
     /// Its column.
@@ -56,55 +56,56 @@ pub struct Grip {
 /// fault.
 pub fn handles(run: &Run) -> Vec<Handle> {
     // Pulling would add periods and writes, and move all that is in the picture.
-    if run.repeats() {
+    if run.is_recurring() {
         return Vec::new();
     }
-    let a = run.client(ClientId::A);
+    let a = run.first_attempt(ClientId::A);
     let params = run.params();
-    let lease = run.turns.first().filter(|turn| {
+    let lease = run.tenures.first().filter(|turn| {
         turn.client == ClientId::A
-            && turn.why == Some(Ended::Expired)
+            && turn.end_reason == Some(LockEndReason::Expired)
             && a.renewals.is_empty()
             && params.scenario != Scenario::ClockJump
     });
-    let over = a.lease_over.filter(|_| lease.is_some());
+    let over = a.lease_expired_at.filter(|_| lease.is_some());
     let lease = over.map(|at| Handle { kind: HandleKind::Lease, from: Time::ZERO, at });
     let fault = |from: Option<Time>, at: Option<Time>| {
         from.zip(at).map(|(from, at)| Handle { kind: HandleKind::Pause, from, at })
     };
-    let freeze = a.freezes.first();
+    let freeze = a.pauses.first();
     // The faults of a custom run have the handles of the fault editor.
     let pause = match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
         Some(PauseMeaning::Pause) => {
             fault(freeze.map(|freeze| freeze.from), freeze.map(|freeze| freeze.to))
         }
         Some(PauseMeaning::Partition) => {
-            let cut = a.cut_off().filter(|cut| cut.span.to != NEVER);
+            let cut = a.first_full_partition().filter(|cut| cut.span.to != NEVER);
             fault(cut.map(|cut| cut.span.from), cut.map(|cut| cut.span.to))
         }
-        Some(PauseMeaning::Work) => {
-            fault(a.sent.map(|sent| sent - run.setup().clients[ClientId::A].work), a.sent)
-        }
-        Some(PauseMeaning::Delay) => fault(a.sent, a.answered),
+        Some(PauseMeaning::Work) => fault(
+            a.write_sent_at.map(|sent| sent - run.setup().clients[ClientId::A].work),
+            a.write_sent_at,
+        ),
+        Some(PauseMeaning::Delay) => fault(a.write_sent_at, a.write_reply_at),
         Some(PauseMeaning::Outage | PauseMeaning::Skew) | None => None,
     };
     lease.into_iter().chain(pause).collect()
 }
 
-impl Drawing<'_> {
-    pub fn draw_grips(&mut self) -> Vec<Grip> {
-        if !self.view.has_handles || self.now().is_some() {
+impl DiagramBuilder<'_> {
+    pub fn draw_handles(&mut self) -> Vec<HandlePosition> {
+        if !self.options.has_handles || self.now().is_some() {
             return Vec::new();
         }
         let mut handles = handles(self.run);
         // An end that is being pulled stays, even where the run has no such end any more.
-        if let Some((held, length)) = self.view.held {
+        if let Some((held, length)) = self.options.drag {
             handles.retain(|handle| handle.kind != held.kind);
             handles.push(Handle { at: held.from + length, ..held });
         }
         let mut grips = Vec::new();
         for handle in handles {
-            let held = self.view.held.filter(|(held, _)| held.kind == handle.kind);
+            let held = self.options.drag.filter(|(held, _)| held.kind == handle.kind);
             let lane = match handle.kind {
                 HandleKind::Lease => self.lanes.lock,
                 HandleKind::Pause => self.lanes.client(ClientId::A),
@@ -113,12 +114,15 @@ impl Drawing<'_> {
             if x >= self.right && held.is_none() {
                 continue;
             }
-            grips.push(Grip { handle, x, top: lane.top, height: lane.height });
+            grips.push(HandlePosition { handle, x, top: lane.top, height: lane.height });
             let (top, bottom) = (lane.top - 6.0, lane.bottom() + 6.0);
-            self.space.take((x - 7.0, top, x + 7.0, bottom), Weight::Solid);
-            let (fill, mark) =
-                if held.is_some() { (Ink::Ink, Ink::Paper) } else { (Ink::Paper, Ink::Ink) };
-            let look = Look::fill(fill).edge(Ink::Ink, 2.0);
+            self.space.reserve((x - 7.0, top, x + 7.0, bottom), ObstacleKind::Solid);
+            let (fill, mark) = if held.is_some() {
+                (ColorRole::Foreground, ColorRole::Background)
+            } else {
+                (ColorRole::Background, ColorRole::Foreground)
+            };
+            let look = Style::fill(fill).with_stroke(ColorRole::Foreground, 2.0);
             self.round_rect(
                 Layer::Top,
                 (x - 5.0, top + 1.0),
@@ -127,25 +131,37 @@ impl Drawing<'_> {
                 look,
             );
             let middle = lane.middle();
-            self.line(Layer::Top, (x, middle - 6.0), (x, middle + 6.0), Pen::new(mark, 2.0));
+            self.line(Layer::Top, (x, middle - 6.0), (x, middle + 6.0), Stroke::new(mark, 2.0));
             if let Some((_, length)) = held {
                 let y = match handle.kind {
                     HandleKind::Lease => lane.bottom() + 8.0,
                     HandleKind::Pause => lane.top - 30.0,
                 };
-                self.draw_length(x, y, length);
+                self.draw_duration_tooltip(x, y, length);
             }
         }
         grips
     }
 
     /// The length that the held handle stands for.
-    fn draw_length(&mut self, x: f64, y: f64, length: Duration) {
-        let words = seconds(length);
-        let room = width(&words, 14, true) + 14.0;
+    fn draw_duration_tooltip(&mut self, x: f64, y: f64, length: Duration) {
+        let words = format_duration(length);
+        let room = text_width(&words, 14, true) + 14.0;
         let left = (x - room / 2.0).max(self.left).min(self.right - room);
-        self.space.take((left, y, left + room, y + 23.0), Weight::Solid);
-        self.round_rect(Layer::Top, (left, y), (room, 23.0), 5.0, Look::fill(Ink::Ink));
-        self.centred(Layer::Top, (left + room / 2.0, y + 11.5), &words, 14, Ink::Paper);
+        self.space.reserve((left, y, left + room, y + 23.0), ObstacleKind::Solid);
+        self.round_rect(
+            Layer::Top,
+            (left, y),
+            (room, 23.0),
+            5.0,
+            Style::fill(ColorRole::Foreground),
+        );
+        self.centered_text(
+            Layer::Top,
+            (left + room / 2.0, y + 11.5),
+            &words,
+            14,
+            ColorRole::Background,
+        );
     }
 }

@@ -4,18 +4,19 @@
 //! A picture is a list of [`Shape`]s, computed from a [`Run`] and from nothing else. While the
 //! story is told, it shows one [`Playhead`]: the future is hidden, and a message is on its way.
 
+mod answer_mask;
+mod builder;
+mod client_view;
 mod clients;
 mod comparison;
-mod drawing;
 mod effects;
-mod flag;
-mod gap;
 mod handles;
 mod jobs;
+mod lane_names;
 mod lanes;
 mod leader;
 mod lock;
-mod names;
+mod loss_flag;
 mod placement;
 mod progress;
 mod reads;
@@ -23,18 +24,17 @@ mod servers;
 mod speech;
 mod storage;
 mod time;
-mod veil;
 mod writes;
 
 pub(crate) use comparison::has_same_clients;
-pub use handles::{Grip, Handle, HandleKind, handles};
+pub use handles::{Handle, HandleKind, HandlePosition, handles};
 pub use lanes::{Lane, Lanes};
 use locksim_analysis::Run;
 use locksim_analysis::run::{Interval, ServiceFault};
 use locksim_model::{Duration, Time};
 use placement::Label;
-use speech::Speech;
-use writes::SpareArrow;
+use speech::SpeechBubble;
+use writes::OptionalArrow;
 
 use super::axis::TimeAxis;
 use super::collision::FreeSpace;
@@ -44,83 +44,83 @@ use crate::Resource;
 
 /// A picture has one of five forms, by where it stands and how much room it has.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Form {
+pub enum Layout {
     /// On the page.
     Wide,
     /// On the page of a phone.
     Phone,
     /// In another page.
-    Low,
+    Embedded,
     /// In another page, on a phone.
-    Tiny,
+    EmbeddedPhone,
     /// Beside a paragraph.
-    Thin,
+    Sidebar,
 }
 
-impl Form {
+impl Layout {
     /// The least width of the wide forms, in pixels.
-    const ROOMY: f64 = 600.0;
+    const WIDE_MIN_WIDTH: f64 = 600.0;
 
     /// The form on the page, by its width.
-    pub(crate) fn on_page(width: f64) -> Form {
-        if width < Form::ROOMY { Form::Phone } else { Form::Wide }
+    pub(crate) fn for_page(width: f64) -> Layout {
+        if width < Layout::WIDE_MIN_WIDTH { Layout::Phone } else { Layout::Wide }
     }
 
     /// The form in another page, by its width.
-    pub fn embedded(width: f64) -> Form {
-        if width < Form::ROOMY { Form::Tiny } else { Form::Low }
+    pub fn for_embed(width: f64) -> Layout {
+        if width < Layout::WIDE_MIN_WIDTH { Layout::EmbeddedPhone } else { Layout::Embedded }
     }
 }
 
 /// How a run is to be drawn.
 #[derive(Clone, PartialEq, Debug)]
-pub struct View<'a> {
+pub struct DrawOptions<'a> {
     /// The width of the picture, in pixels.
     pub width: f64,
     /// Its form.
-    pub form: Form,
+    pub layout: Layout,
     /// The run that it is compared with.
-    pub other: Option<&'a Run>,
+    pub compared: Option<&'a Run>,
     /// The first moment at which the two differ.
-    pub difference: Option<Time>,
+    pub diverges_at: Option<Time>,
     /// Whether another picture goes on below it, with the axis of both.
     pub is_upper: bool,
     /// An axis that is to stay as it is; otherwise the run gets one that fits.
     pub axis: Option<&'a TimeAxis>,
     /// The moment of the story; nothing, if the whole run is shown at rest.
-    pub moment: Option<&'a Playhead>,
+    pub playhead: Option<&'a Playhead>,
     /// Whether the ends of lease and fault can be pulled.
     pub has_handles: bool,
     /// The end that is being pulled, and the length that it stands for.
-    pub held: Option<(Handle, Duration)>,
+    pub drag: Option<(Handle, Duration)>,
     /// The moments at which data is lost if the fault ends there.
-    pub losses: &'a [Interval],
+    pub loss_intervals: &'a [Interval],
     /// What the last lane shows. `None`: the file or the e-mails that the run is told with.
-    pub guards: Option<Resource>,
+    pub protects: Option<Resource>,
 }
 
-impl View<'_> {
+impl DrawOptions<'_> {
     /// A whole run at rest, with nothing that can be pulled.
-    pub fn still(width: f64, form: Form) -> View<'static> {
-        View {
+    pub fn new(width: f64, layout: Layout) -> DrawOptions<'static> {
+        DrawOptions {
             width,
-            form,
-            other: None,
-            difference: None,
+            layout,
+            compared: None,
+            diverges_at: None,
             is_upper: false,
             axis: None,
-            moment: None,
+            playhead: None,
             has_handles: false,
-            held: None,
-            losses: &[],
-            guards: None,
+            drag: None,
+            loss_intervals: &[],
+            protects: None,
         }
     }
 }
 
 /// A finished picture.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Picture {
+pub struct Diagram {
     /// Its width, in pixels.
     pub width: f64,
     /// Its height, in pixels.
@@ -130,54 +130,54 @@ pub struct Picture {
     /// How time runs in it.
     pub axis: TimeAxis,
     /// Where the axis begins.
-    pub left: f64,
+    pub axis_left: f64,
     /// The lanes.
     pub lanes: Lanes,
     /// What can be pulled.
-    pub grips: Vec<Grip>,
+    pub handle_positions: Vec<HandlePosition>,
 }
 
 /// The axis of one run or several in a picture of some width.
-pub fn axis(runs: &[&Run], width: f64, form: Form) -> TimeAxis {
+pub fn axis(runs: &[&Run], width: f64, form: Layout) -> TimeAxis {
     TimeAxis::new(runs, width - form.sizes().gutter - 2.0)
 }
 
 /// Draws a run, and the one that it is compared with: as a second storage if it differs in nothing
 /// else, and otherwise as a second picture on the same axis.
-pub fn draw(run: &Run, view: &View) -> Picture {
-    match view.other.filter(|other| !has_same_clients(run, other)) {
+pub fn draw(run: &Run, view: &DrawOptions) -> Diagram {
+    match view.compared.filter(|other| !has_same_clients(run, other)) {
         Some(other) => comparison::draw_both(run, other, view),
         None => draw_one(run, view),
     }
 }
 
-fn draw_one(run: &Run, view: &View) -> Picture {
-    let mut drawing = Drawing::new(run, view);
-    if view.guards.is_none() {
+fn draw_one(run: &Run, view: &DrawOptions) -> Diagram {
+    let mut drawing = DiagramBuilder::new(run, view);
+    if view.protects.is_none() {
         drawing.draw_writes();
         drawing.draw_reads();
     }
-    drawing.draw_names();
+    drawing.draw_lane_names();
     drawing.draw_lock();
-    drawing.draw_idle();
+    drawing.draw_downtime();
     drawing.draw_overlap();
     drawing.draw_clients();
-    if run.is_veiled {
-        drawing.draw_veil();
+    if run.is_client_view {
+        drawing.draw_hidden_lanes();
     } else {
         drawing.draw_storage();
     }
-    drawing.draw_other_storage();
-    drawing.draw_tears();
-    drawing.draw_difference();
-    drawing.draw_gap();
+    drawing.draw_compared_storage();
+    drawing.draw_axis_breaks();
+    drawing.draw_divergence();
+    drawing.draw_answer_mask();
     drawing.draw_speech();
-    let grips = drawing.draw_grips();
+    let grips = drawing.draw_handles();
     // Words take what room there is left, the weightiest first.
     drawing.place_labels();
     drawing.draw_axis();
-    drawing.draw_flag();
-    drawing.draw_now();
+    drawing.draw_loss_flags();
+    drawing.draw_playhead();
     drawing.finish(grips)
 }
 
@@ -185,15 +185,15 @@ fn draw_one(run: &Run, view: &View) -> Picture {
 #[derive(Clone, Copy, Debug)]
 enum Layer {
     /// What lies behind everything else.
-    Back,
+    Background,
     /// What travels between lanes.
-    Wire,
+    Message,
     /// What lasts.
     Bar,
     /// What happens in a moment.
-    Mark,
+    Marker,
     /// Where time is torn out.
-    Tear,
+    AxisBreak,
     /// Words, and the grounds behind them.
     Text,
     /// What must be seen.
@@ -201,20 +201,20 @@ enum Layer {
 }
 
 /// A picture in the making.
-struct Drawing<'a> {
+struct DiagramBuilder<'a> {
     run: &'a Run,
-    view: &'a View<'a>,
+    options: &'a DrawOptions<'a>,
     lanes: Lanes,
     axis: TimeAxis,
     /// The columns between which time runs.
     left: f64,
     right: f64,
     /// The size of the font.
-    font: i32,
+    font_size: i32,
     space: FreeSpace,
-    requests: Vec<(Priority, Request)>,
+    requests: Vec<(Priority, PlacementRequest)>,
     /// The storage that stands above, while another one is drawn.
-    above: Option<Lane>,
+    upper_storage: Option<Lane>,
     layers: [Vec<Shape>; 7],
 }
 
@@ -222,7 +222,7 @@ struct Drawing<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
     /// What went wrong, and the names without which no lane can be read.
-    Harm,
+    Violation,
     /// What caused it.
     Fault,
     /// Where two clients get in each other's way.
@@ -234,17 +234,17 @@ enum Priority {
     /// What goes as planned.
     Routine,
     /// What the picture shows without words too.
-    Spare,
+    Optional,
 }
 
 /// Something that needs room.
-enum Request {
+enum PlacementRequest {
     /// Words in or beside a lane.
     Label(Label),
     /// A pin below the lock that says what happened to the service.
-    Pin(ServiceFault),
+    ServiceFault(ServiceFault),
     /// What a client says.
-    Speech(Speech),
+    Speech(SpeechBubble),
     /// An arrow that gives way to words.
-    Arrow(SpareArrow),
+    Arrow(OptionalArrow),
 }

@@ -1,21 +1,21 @@
 //! Draws the servers of Redlock, as thin strips or as lanes.
 
-use locksim_analysis::run::{ServerKey, ServiceFault, ServiceFaultKind, Turn};
+use locksim_analysis::run::{ServerKey, ServiceFault, ServiceFaultKind, Tenure};
 use locksim_model::{ServerId, Time};
 
 use super::lanes::Lane;
-use super::lock::DOWN;
-use super::placement::{Ground, Label};
-use super::{Drawing, Layer, Priority};
-use crate::diagram::collision::{Near, Wish};
-use crate::diagram::palette::{Ink, Shade};
-use crate::diagram::shape::{Look, Pen};
+use super::lock::SERVER_DOWN_STYLE;
+use super::placement::{Label, LabelBackground};
+use super::{DiagramBuilder, Layer, Priority};
+use crate::diagram::collision::{LabelAnchor, LabelConstraints};
+use crate::diagram::palette::{ColorRole, Shade};
+use crate::diagram::shape::{Stroke, Style};
 use crate::text::{labels, server_name};
 
 /// The size of a server's name.
-const SMALL: i32 = 13;
+const SERVER_FONT_SIZE: i32 = 13;
 
-impl Drawing<'_> {
+impl DiagramBuilder<'_> {
     pub fn draw_servers(&mut self, lane: Lane) {
         let run = self.run;
         let servers = run.setup().servers();
@@ -23,37 +23,45 @@ impl Drawing<'_> {
         for server in ServerId::first(servers) {
             let top = lane.top + server.index() as f64 * strip;
             let middle = top + strip / 2.0;
-            if run.is_about_servers() {
-                self.name_server(server, middle);
+            if run.has_per_server_faults() {
+                self.draw_server_name(server, middle);
                 self.draw_unreachable(server, Lane { top, height: strip });
             }
-            let pen = Pen::new(Ink::Hair, 1.0);
-            self.line(Layer::Back, (self.left, middle), (self.edge(), middle), pen);
+            let pen = Stroke::new(ColorRole::Hairline, 1.0);
+            self.line(Layer::Background, (self.left, middle), (self.playhead_x(), middle), pen);
             let keys = run.keys.iter().filter(|key| key.server == server);
-            for key in self.thinned(keys, self.least_apart(), |key| (key.span.from, key.span.to)) {
+            for key in
+                self.thin_out(keys, self.min_bar_spacing(), |key| (key.span.from, key.span.to))
+            {
                 self.draw_key(key, top, strip);
             }
             for upset in run.service_faults.iter().filter(|upset| upset.server == server) {
-                if upset.kind == ServiceFaultKind::Restarted && self.sees(upset.span.from) {
-                    let (from, to) = (self.x(upset.span.from), self.seen_x(upset.span.to));
-                    self.rect(Layer::Bar, (from, top + 1.2), (to - from, strip - 2.4), DOWN);
+                if upset.kind == ServiceFaultKind::Restarted && self.has_reached(upset.span.from) {
+                    let (from, to) = (self.x(upset.span.from), self.visible_x(upset.span.to));
+                    self.rect(
+                        Layer::Bar,
+                        (from, top + 1.2),
+                        (to - from, strip - 2.4),
+                        SERVER_DOWN_STYLE,
+                    );
                 }
             }
         }
-        for (_, turn) in self.turns() {
-            self.name_turn(lane, strip, turn);
+        for (_, turn) in self.visible_tenures() {
+            self.label_majority(lane, strip, turn);
         }
     }
 
-    fn name_server(&mut self, server: ServerId, y: f64) {
+    fn draw_server_name(&mut self, server: ServerId, y: f64) {
         let name = server_name(server, self.run.setup());
-        self.text(Layer::Text, (0.0, y), &name, SMALL, false, Ink::Ink);
+        self.text(Layer::Text, (0.0, y), &name, SERVER_FONT_SIZE, false, ColorRole::Foreground);
     }
 
     /// The lane of the server that a fault hits, if there are several and it hits only one.
-    pub fn strip_of(&self, fault: &ServiceFault) -> Option<Lane> {
+    pub fn affected_server_lane(&self, fault: &ServiceFault) -> Option<Lane> {
         let is_of_all = matches!(fault.kind, ServiceFaultKind::Outage | ServiceFaultKind::Revoked);
-        let height = self.lanes.lock.height / self.run.servers().filter(|_| !is_of_all)? as f64;
+        let height =
+            self.lanes.lock.height / self.run.multi_server_count().filter(|_| !is_of_all)? as f64;
         Some(Lane { top: self.lanes.lock.top + fault.server.index() as f64 * height, height })
     }
 
@@ -61,12 +69,12 @@ impl Drawing<'_> {
     /// is cut off from all.
     fn draw_unreachable(&mut self, server: ServerId, lane: Lane) {
         let run = self.run;
-        for client in run.tries() {
-            for cut in client.cuts.iter().filter(|cut| cut.server == Some(server)) {
+        for client in run.attempts() {
+            for cut in client.partitions.iter().filter(|cut| cut.server == Some(server)) {
                 let (id, from) = (client.id, self.x(cut.span.from));
-                if self.sees(cut.span.from) {
-                    let ends = [from, self.seen_x(cut.span.to)].map(|x| (x, lane.middle()));
-                    self.path(Layer::Back, &ends, Pen::new(Ink::Ink, 3.0));
+                if self.has_reached(cut.span.from) {
+                    let ends = [from, self.visible_x(cut.span.to)].map(|x| (x, lane.middle()));
+                    self.path(Layer::Background, &ends, Stroke::new(ColorRole::Foreground, 3.0));
                 }
                 // The words stand in the first gap between two keys that is wide enough.
                 let keys = || {
@@ -76,33 +84,33 @@ impl Drawing<'_> {
                 };
                 let starts = [from].into_iter().chain(keys().map(|key| self.x(key.span.to)));
                 let ends = keys().map(|key| self.x(key.span.from)).chain([self.right]);
-                let Some((from, to)) = starts.zip(ends).find(|(from, to)| to - from > 64.0) else {
+                let Some((min_x, to)) = starts.zip(ends).find(|(from, to)| to - from > 64.0) else {
                     continue;
                 };
-                let words = labels::unreachable(id);
-                let note = self.note(
+                let words = labels::unreachable_server(id);
+                let note = self.floating_label(
                     words,
-                    Near::Start(from + 4.0),
+                    LabelAnchor::Start(min_x + 4.0),
                     lane.middle(),
                     cut.span.from,
-                    Ink::Ink,
+                    ColorRole::Foreground,
                 );
-                let wish = Wish {
-                    size: SMALL,
+                let constraints = LabelConstraints {
+                    font_size: SERVER_FONT_SIZE,
                     is_bold: false,
-                    from,
-                    to: to.min(self.x(cut.span.to)),
-                    ..note.wish
+                    min_x,
+                    max_x: to.min(self.x(cut.span.to)),
+                    ..note.constraints
                 };
-                self.label(Priority::Fault, Label { wish, ..note });
+                self.queue_label(Priority::Fault, Label { constraints, ..note });
             }
         }
     }
 
     /// A key is full while its client has a majority, and pale while it has not.
     fn draw_key(&mut self, key: &ServerKey, top: f64, strip: f64) {
-        let turns = self.run.turns.iter().filter(|turn| turn.client == key.client);
-        let turns: Vec<&Turn> = turns.collect();
+        let turns = self.run.tenures.iter().filter(|turn| turn.client == key.client);
+        let turns: Vec<&Tenure> = turns.collect();
         let changes = turns.iter().flat_map(|turn| [turn.span.from, turn.span.to]);
         let within = |at: &Time| *at > key.span.from && *at < key.span.to;
         let mut edges: Vec<Time> = changes.filter(within).collect();
@@ -110,32 +118,42 @@ impl Drawing<'_> {
         edges.sort_unstable();
         for (piece, pair) in edges.windows(2).enumerate() {
             let (from, to) = (pair[0], pair[1]);
-            if !self.sees(from) {
+            if !self.has_reached(from) {
                 break;
             }
             let has_majority =
                 turns.iter().any(|turn| turn.span.from <= from && turn.span.to >= to);
-            let (left, right) = (self.x(from), self.seen_x(to));
+            let (left, right) = (self.x(from), self.visible_x(to));
             let least = if piece == 0 && has_majority { 3.0 } else { 0.0 };
-            let edge = Ink::Client(key.client, Shade::Edge);
+            let edge = ColorRole::Client(key.client, Shade::Outline);
             let look = if has_majority {
-                Look::fill(Ink::of(key.client)).edge(edge, 1.0)
+                Style::fill(ColorRole::for_client(key.client)).with_stroke(edge, 1.0)
             } else {
-                Look::fill(Ink::Client(key.client, Shade::Ghost)).edge(edge, 1.0)
+                Style::fill(ColorRole::Client(key.client, Shade::Faint)).with_stroke(edge, 1.0)
             };
             let size = ((right - left).max(least) - 0.7, strip - 2.4);
             self.rect(Layer::Bar, (left + 0.7, top + 1.2), size, look);
-            if !has_majority && self.run.is_about_servers() {
-                let words = labels::key(key.client);
-                let label = self.in_bar(words, left, self.x(to), top + strip / 2.0, Ink::Ink);
-                let wish = Wish { size: SMALL, is_bold: false, ..label.wish };
-                self.label(Priority::Routine, Label { wish, ..label });
+            if !has_majority && self.run.has_per_server_faults() {
+                let words = labels::minority_key(key.client);
+                let label = self.bar_label(
+                    words,
+                    left,
+                    self.x(to),
+                    top + strip / 2.0,
+                    ColorRole::Foreground,
+                );
+                let constraints = LabelConstraints {
+                    font_size: SERVER_FONT_SIZE,
+                    is_bold: false,
+                    ..label.constraints
+                };
+                self.queue_label(Priority::Routine, Label { constraints, ..label });
             }
         }
     }
 
     /// A word on neighbouring strips of the same client.
-    fn name_turn(&mut self, lane: Lane, strip: f64, turn: &Turn) {
+    fn label_majority(&mut self, lane: Lane, strip: f64, turn: &Tenure) {
         let run = self.run;
         let from = self.x(turn.span.from);
         // A client's last servers answer a little later than those that make its majority.
@@ -149,7 +167,7 @@ impl Drawing<'_> {
             })
         };
         let servers = usize::from(run.setup().servers());
-        let font = f64::from(self.font);
+        let font = f64::from(self.font_size);
         // The strips with most room: how much, how many, the last one, and where they end.
         let mut best: Option<(f64, usize, usize, Time)> = None;
         for first in 0..servers {
@@ -168,25 +186,34 @@ impl Drawing<'_> {
         }
         let (count, last, end) = match best {
             Some((_, count, last, end)) => (count, last, end),
-            None if run.is_about_servers() => (1, 0, turn.span.to),
+            None if run.has_per_server_faults() => (1, 0, turn.span.to),
             None => return,
         };
         let client = turn.client;
-        let (words, to) = (labels::majority(run, turn), self.x(end));
-        let ink = Ink::Client(client, Shade::On);
-        if run.is_about_servers() {
+        let (words, to) = (labels::quorum(run, turn), self.x(end));
+        let ink = ColorRole::Client(client, Shade::Text);
+        if run.has_per_server_faults() {
             let middle = (last - count / 2) as f64 + 0.5;
-            let label = self.in_bar(words, from, to, lane.top + strip * middle, ink);
-            return self.label(
+            let label = self.bar_label(words, from, to, lane.top + strip * middle, ink);
+            return self.queue_label(
                 Priority::Conflict,
-                Label { wish: Wish { size: SMALL, ..label.wish }, ..label },
+                Label {
+                    constraints: LabelConstraints {
+                        font_size: SERVER_FONT_SIZE,
+                        ..label.constraints
+                    },
+                    ..label
+                },
             );
         }
         let middle = last as f64 + 1.0 - count as f64 / 2.0;
-        let label = self.in_bar(words, from, to, lane.top + strip * middle, ink);
-        self.label(
+        let label = self.bar_label(words, from, to, lane.top + strip * middle, ink);
+        self.queue_label(
             Priority::Conflict,
-            Label { ground: Ground::Piece(Ink::of(client), from, to), ..label },
+            Label {
+                background: LabelBackground::BarSegment(ColorRole::for_client(client), from, to),
+                ..label
+            },
         );
     }
 }

@@ -1,21 +1,21 @@
 //! Draws the time axis and the line for the present moment.
 
 use locksim_model::Time;
-use locksim_params::FIRST_IN_MINUTES;
+use locksim_params::MINUTES_THRESHOLD;
 
 use super::lanes::Lane;
-use super::{Drawing, Layer};
-use crate::diagram::collision::{Area, Weight};
-use crate::diagram::metrics::width;
-use crate::diagram::palette::Ink;
-use crate::diagram::shape::{Look, Pen, Point, Shape};
-use crate::text::{exact, instant};
+use super::{DiagramBuilder, Layer};
+use crate::diagram::collision::{ObstacleKind, Rect};
+use crate::diagram::metrics::text_width;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Point, Shape, Stroke, Style};
+use crate::text::{format_exact, format_instant};
 
 const MINUTE: u64 = 60_000_000;
 const HOUR: u64 = 60 * MINUTE;
 
 /// How far apart the marks on the axis can be, in microseconds.
-const STEPS: [u64; 22] = [
+const TICK_INTERVALS: [u64; 22] = [
     10_000,
     20_000,
     50_000,
@@ -41,41 +41,41 @@ const STEPS: [u64; 22] = [
 ];
 
 /// The size of the numbers on the axis.
-const SIZE: i32 = 12;
+const FONT_SIZE: i32 = 12;
 
-impl Drawing<'_> {
+impl DiagramBuilder<'_> {
     /// Where time is torn out, a strip of bare paper cuts each lane in which something lasts.
-    pub fn draw_tears(&mut self) {
-        for (left, right) in self.axis.tears().collect::<Vec<_>>() {
+    pub fn draw_axis_breaks(&mut self) {
+        for (left, right) in self.axis.breaks().collect::<Vec<_>>() {
             let (left, right) = (self.left + left, self.left + right);
             // An empty storage keeps its room for what the clients read.
-            let is_empty = !self.run.repeats()
-                && self.run.saved.first().is_none_or(|it| self.x(it.at) > right);
+            let is_empty = !self.run.is_recurring()
+                && self.run.accepted_writes.first().is_none_or(|it| self.x(it.at) > right);
             let storage = self.lanes.storage;
             for lane in self.lanes.all().into_iter().filter(|lane| !is_empty || *lane != storage) {
                 let area = (left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
-                self.space.take(area, Weight::Line);
-                if self.is_crossed(lane, (left + right) / 2.0) {
-                    self.draw_tear(area);
+                self.space.reserve(area, ObstacleKind::Line);
+                if self.is_covered(lane, (left + right) / 2.0) {
+                    self.draw_axis_break(area);
                 }
             }
         }
     }
 
     /// Whether a bar or a ground covers a lane at a column.
-    fn is_crossed(&self, lane: Lane, x: f64) -> bool {
+    fn is_covered(&self, lane: Lane, x: f64) -> bool {
         let crosses = |shape: &Shape| {
-            let Shape::Area { corners, .. } = shape else { return false };
+            let Shape::Polygon { corners, .. } = shape else { return false };
             let reaches = |beyond: &dyn Fn(&Point) -> bool| corners.iter().any(beyond);
             reaches(&|it| it.0 < x)
                 && reaches(&|it| it.0 > x)
                 && reaches(&|it| it.1 < lane.bottom())
                 && reaches(&|it| it.1 > lane.top)
         };
-        self.layers[..Layer::Tear as usize].iter().flatten().any(crosses)
+        self.layers[..Layer::AxisBreak as usize].iter().flatten().any(crosses)
     }
 
-    fn draw_tear(&mut self, (left, top, right, bottom): Area) {
+    fn draw_axis_break(&mut self, (left, top, right, bottom): Rect) {
         let teeth = ((bottom - top) / 8.0).round();
         let edge = |x: f64| {
             let tooth = move |tooth: u32| {
@@ -86,9 +86,9 @@ impl Drawing<'_> {
         };
         let edges = [edge(left + 4.0), edge(right - 4.0)];
         let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
-        self.area(Layer::Tear, around, Look::fill(Ink::Paper));
+        self.polygon(Layer::AxisBreak, around, Style::fill(ColorRole::Background));
         for edge in &edges {
-            self.path(Layer::Tear, edge, Pen::new(Ink::Mute, 1.0));
+            self.path(Layer::AxisBreak, edge, Stroke::new(ColorRole::Muted, 1.0));
         }
     }
 
@@ -96,27 +96,27 @@ impl Drawing<'_> {
         if self.lanes.sizes.axis == 0.0 {
             return;
         }
-        let y = self.lanes.axis;
+        let y = self.lanes.axis_y;
         let mut from = self.left;
         let tears: Vec<(f64, f64)> =
-            self.axis.tears().map(|(l, r)| (self.left + l, self.left + r)).collect();
+            self.axis.breaks().map(|(l, r)| (self.left + l, self.left + r)).collect();
         for &(left, right) in &tears {
-            self.line(Layer::Text, (from, y), (left, y), Pen::new(Ink::Hair, 1.0));
+            self.line(Layer::Text, (from, y), (left, y), Stroke::new(ColorRole::Hairline, 1.0));
             for x in [left, right] {
                 self.line(
                     Layer::Text,
                     (x - 2.5, y + 4.0),
                     (x + 2.5, y - 4.0),
-                    Pen::new(Ink::Mute, 1.5),
+                    Stroke::new(ColorRole::Muted, 1.5),
                 );
             }
             from = right;
         }
-        self.line(Layer::Text, (from, y), (self.right, y), Pen::new(Ink::Hair, 1.0));
-        self.draw_marks(y, &tears);
+        self.line(Layer::Text, (from, y), (self.right, y), Stroke::new(ColorRole::Hairline, 1.0));
+        self.draw_ticks(y, &tears);
     }
 
-    fn draw_marks(&mut self, y: f64, tears: &[(f64, f64)]) {
+    fn draw_ticks(&mut self, y: f64, tears: &[(f64, f64)]) {
         let is_wide = |&&step: &&u64| {
             let least = match self.axis.width() < 400.0 {
                 true if step < 1_000_000 => 44.0,
@@ -125,8 +125,8 @@ impl Drawing<'_> {
             };
             step as f64 / 1e6 * self.axis.scale() >= least
         };
-        let step = *STEPS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
-        let marks = self.axis.whole().flat_map(|(from, to)| {
+        let step = *TICK_INTERVALS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
+        let marks = self.axis.unbroken_ranges().flat_map(|(from, to)| {
             let first = from.as_micros().div_ceil(step);
             (first..=to.as_micros() / step).map(move |mark| Time::from_micros(mark * step))
         });
@@ -136,21 +136,22 @@ impl Drawing<'_> {
                 Layer::Text,
                 (self.x(at), y),
                 (self.x(at), y + 4.0),
-                Pen::new(Ink::Hair, 1.0),
+                Stroke::new(ColorRole::Hairline, 1.0),
             );
         }
         // The first and the last number have the unit, and come before those between.
         let mut taken: Vec<(f64, f64)> = Vec::new();
         let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
         // In a long run every number has its units, and whole minutes come first.
-        let is_long = self.axis.end() >= Time::ZERO + FIRST_IN_MINUTES;
+        let is_long = self.axis.end() >= Time::ZERO + MINUTES_THRESHOLD;
         let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
         for (at, unit) in
             minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
         {
-            let words = if is_long { self.long_mark(at) } else { Some(format!("{at}{unit}")) };
+            let words =
+                if is_long { self.long_run_tick_label(at) } else { Some(format!("{at}{unit}")) };
             let Some(words) = words else { continue };
-            let (x, length) = (self.x(at), width(&words, SIZE, false));
+            let (x, length) = (self.x(at), text_width(&words, FONT_SIZE, false));
             let left = (x - length / 2.0).min(self.right - length).max(self.left);
             let right = left + length;
             let covers = taken.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
@@ -159,45 +160,52 @@ impl Drawing<'_> {
             };
             if !covers && !tears.iter().any(is_torn) {
                 taken.push((left, right));
-                self.text(Layer::Text, (left, y + 13.0), &words, SIZE, false, Ink::Mute);
+                self.text(
+                    Layer::Text,
+                    (left, y + 13.0),
+                    &words,
+                    FONT_SIZE,
+                    false,
+                    ColorRole::Muted,
+                );
             }
         }
     }
 
     /// The words of a mark in a long run. Seconds count from the whole minute before them, if no tear
     /// lies between.
-    fn long_mark(&self, at: Time) -> Option<String> {
+    fn long_run_tick_label(&self, at: Time) -> Option<String> {
         let minute = Time::from_micros(at.as_micros() / MINUTE * MINUTE);
-        if at == minute || at < Time::ZERO + FIRST_IN_MINUTES {
-            return Some(instant(at));
+        if at == minute || at < Time::ZERO + MINUTES_THRESHOLD {
+            return Some(format_instant(at));
         }
-        match self.axis.whole().any(|(from, to)| from <= minute && at <= to) {
-            true => Some(["+", &exact(at.since(minute))].concat()),
-            false => (at.as_micros() < HOUR).then(|| instant(at)),
+        match self.axis.unbroken_ranges().any(|(from, to)| from <= minute && at <= to) {
+            true => Some(["+", &format_exact(at.since(minute))].concat()),
+            false => (at.as_micros() < HOUR).then(|| format_instant(at)),
         }
     }
 
     /// While the story is told, a line ends what has happened so far.
-    pub fn draw_now(&mut self) {
+    pub fn draw_playhead(&mut self) {
         let Some(now) = self.now() else {
             return;
         };
         let x = self.x(now);
         for lane in self.lanes.all() {
             let (top, bottom) = ((x, lane.top - 2.0), (x, lane.bottom() + 2.0));
-            self.line(Layer::Mark, top, bottom, Pen::new(Ink::Mute, 1.5));
+            self.line(Layer::Marker, top, bottom, Stroke::new(ColorRole::Muted, 1.5));
         }
         if self.lanes.sizes.axis > 0.0 {
-            let y = self.lanes.axis;
+            let y = self.lanes.axis_y;
             let corners = [(x, y), (x - 5.0, y + 8.0), (x + 5.0, y + 8.0)];
-            self.area(Layer::Top, corners, Look::fill(Ink::Ink));
+            self.polygon(Layer::Top, corners, Style::fill(ColorRole::Foreground));
         }
         self.draw_message();
     }
 
     /// A message on its way.
     fn draw_message(&mut self) {
-        let moment = self.view.moment;
+        let moment = self.options.playhead;
         let Some((message, part)) = moment.and_then(|moment| moment.message.as_ref()) else {
             return;
         };
@@ -207,9 +215,11 @@ impl Drawing<'_> {
         } else {
             (client.bottom(), self.lanes.storage.top)
         };
-        let radius = if self.lanes.sizes.disc > 0.0 { self.lanes.sizes.disc } else { 6.0 } + 3.0;
-        let x = self.edge().max(self.left + radius);
+        let radius =
+            if self.lanes.sizes.token_radius > 0.0 { self.lanes.sizes.token_radius } else { 6.0 }
+                + 3.0;
+        let x = self.playhead_x().max(self.left + radius);
         let y = from + (to - from) * part;
-        self.carrier(message.client, (x, from), (x, y), radius, &message.carries);
+        self.draw_moving_token(message.client, (x, from), (x, y), radius, &message.label);
     }
 }

@@ -1,16 +1,18 @@
 //! The labels in the lane of the lock.
 
 use locksim_analysis::Run;
-use locksim_analysis::run::{Casualty, NEVER, Overlap, ServiceFault, ServiceFaultKind, Turn};
-use locksim_model::{ClientId, Duration, Ended, ServiceKind, Setup, WorkloadKind};
+use locksim_analysis::run::{
+    DisplacedHolder, NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure,
+};
+use locksim_model::{ClientId, Duration, LockEndReason, ServiceKind, Setup, WorkloadKind};
 
-use super::{Forms, forms};
-use crate::text::names::{clients, server_name, service_name};
-use crate::text::phrases::{about, number, seconds};
+use super::{LabelVariants, label_variants};
+use crate::text::names::{join_clients, server_name, service_name};
+use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 /// A lock that nobody gets during the lock-delay.
-pub fn held_back(length: Duration) -> Forms {
-    let length = seconds(length);
+pub fn lock_delay(length: Duration) -> LabelVariants {
+    let length = format_duration(length);
     vec![
         format!("held back for {length}: nobody gets it"),
         format!("held back for {length}"),
@@ -21,10 +23,10 @@ pub fn held_back(length: Duration) -> Forms {
 /// A turn with the lock, which was renewed so many times.
 ///
 /// Shorter forms leave out the lease first, because the sentence above the picture has it too.
-pub fn turn(run: &Run, turn: &Turn, renewals: usize) -> Forms {
+pub fn tenure(run: &Run, turn: &Tenure, renewals: usize) -> LabelVariants {
     let client = turn.client;
     let token = run.checked_token(turn).map(|token| format!("token {token}"));
-    let parts = [Some(client.to_string()), token, lease(run, turn)];
+    let parts = [Some(client.to_string()), token, lease_text(run, turn)];
     let full = parts.into_iter().flatten().collect::<Vec<String>>().join(", ");
     let mut words = Vec::new();
     match renewals {
@@ -44,16 +46,16 @@ pub fn turn(run: &Run, turn: &Turn, renewals: usize) -> Forms {
 }
 
 /// What happens to the lock service.
-pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
+pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     let at = fault.span.from;
-    let casualty = run.casualty(at);
+    let casualty = run.displaced_holder(at);
     let server = server_name(fault.server, run.setup());
     let service = service_name(run.setup().service.kind());
-    let effect = |left: &str| match (casualty, run.servers()) {
-        (Some(Casualty { client, servers_left }), Some(servers)) => {
+    let effect = |left: &str| match (casualty, run.multi_server_count()) {
+        (Some(DisplacedHolder { client, servers_left }), Some(servers)) => {
             format!(": {client} has{left} {servers_left} of {servers}")
         }
-        (Some(Casualty { client, .. }), None) => format!(": {client}’s lock is gone"),
+        (Some(DisplacedHolder { client, .. }), None) => format!(": {client}’s lock is gone"),
         (None, _) => String::new(),
     };
     let effects = [effect(" only"), effect("")];
@@ -68,13 +70,15 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
         ServiceFaultKind::ClockSlewed(_) => {
             vec![format!("the clock of {server} runs fast"), "clock runs fast".into()]
         }
-        ServiceFaultKind::Promoted if let Some(client) = run.left_behind(at) => vec![
-            format!("failover: {client} still talks to the old server"),
-            format!("failover, but not for {client}"),
-            "failover".into(),
-        ],
-        ServiceFaultKind::Promoted => match casualty {
-            Some(Casualty { client, .. }) => vec![
+        ServiceFaultKind::ReplicaPromoted if let Some(client) = run.client_on_old_primary(at) => {
+            vec![
+                format!("failover: {client} still talks to the old server"),
+                format!("failover, but not for {client}"),
+                "failover".into(),
+            ]
+        }
+        ServiceFaultKind::ReplicaPromoted => match casualty {
+            Some(DisplacedHolder { client, .. }) => vec![
                 format!("failover: the new server has never heard of {client}"),
                 format!("failover: {client}’s lock is gone"),
                 "failover".into(),
@@ -83,9 +87,9 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
                 vec![format!("failover: a replica of {service} takes over"), "failover".into()]
             }
         },
-        ServiceFaultKind::Leaderless if fault.span.to == NEVER => forms(["no leader"]),
+        ServiceFaultKind::Leaderless if fault.span.to == NEVER => label_variants(["no leader"]),
         ServiceFaultKind::Leaderless => {
-            let length = seconds(fault.span.length());
+            let length = format_duration(fault.span.duration());
             vec![
                 format!("failover: another server takes over after {length}"),
                 format!("a failover of {length}"),
@@ -96,11 +100,11 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
             vec![format!("{service} is down"), "down".into()]
         }
         ServiceFaultKind::Outage => vec![
-            format!("{service} is down for {}", seconds(fault.span.length())),
+            format!("{service} is down for {}", format_duration(fault.span.duration())),
             format!("{service} is down"),
             "down".into(),
         ],
-        ServiceFaultKind::Revoked => forms(["the lock is taken away", "taken away"]),
+        ServiceFaultKind::Revoked => label_variants(["the lock is taken away", "taken away"]),
         ServiceFaultKind::Restarted => vec![
             format!("{server} restarts and forgets{}", effects[0]),
             format!("{server} restarts{}", effects[1]),
@@ -111,9 +115,9 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> Forms {
 }
 
 /// Two clients that may rely on the lock at once.
-pub fn overlap(overlap: &Overlap, setup: &Setup) -> Forms {
+pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
     let what = if setup.profile().has_lease() { "a lease" } else { "the lock" };
-    let names = clients(&overlap.clients);
+    let names = join_clients(&overlap.clients);
     vec![
         format!("{names} both have {what}"),
         format!("both have {what}"),
@@ -123,29 +127,29 @@ pub fn overlap(overlap: &Overlap, setup: &Setup) -> Forms {
 }
 
 /// A server that a client cannot reach.
-pub fn unreachable(id: ClientId) -> Forms {
+pub fn unreachable_server(id: ClientId) -> LabelVariants {
     vec![format!("{id} cannot reach it"), format!("{id} cut off")]
 }
 
 /// The keys with which a turn begins.
-pub fn majority(run: &Run, turn: &Turn) -> Forms {
-    let (client, of) = (turn.client, format!("{} of {}", turn.servers, run.setup().servers()));
-    let lease = lease(run, turn).map(|lease| format!("{client} has {of} servers, {lease}"));
+pub fn quorum(run: &Run, turn: &Tenure) -> LabelVariants {
+    let (client, of) = (turn.client, format!("{} of {}", turn.server_count, run.setup().servers()));
+    let lease = lease_text(run, turn).map(|lease| format!("{client} has {of} servers, {lease}"));
     let others =
         [format!("{client} has {of} servers"), format!("{client}: {of}"), client.to_string()];
     lease.into_iter().chain(others).collect()
 }
 
 /// A key on one of several servers, while its client has no majority.
-pub fn key(client: ClientId) -> Forms {
+pub fn minority_key(client: ClientId) -> LabelVariants {
     vec![format!("{client}’s key"), client.to_string()]
 }
 
 /// The part of a lease that is left when its turn ends.
-pub fn unused_lease(turn: &Turn) -> Forms {
+pub fn unused_lease(turn: &Tenure) -> LabelVariants {
     let client = turn.client;
-    match turn.why {
-        Some(Ended::Released) => vec![
+    match turn.end_reason {
+        Some(LockEndReason::Released) => vec![
             format!("{client} gave the rest of its lease back"),
             format!("unused rest of {client}’s lease"),
             "unused lease".into(),
@@ -156,30 +160,31 @@ pub fn unused_lease(turn: &Turn) -> Forms {
 }
 
 /// A lock service that is down, and whose lock it keeps meanwhile.
-pub fn down(run: &Run, fault: &ServiceFault) -> Forms {
-    let is_kept = |turn: &&Turn| turn.span.to >= fault.span.to && fault.span.to != NEVER;
-    let holder = run.turn_at(fault.span.from).filter(is_kept).map(|turn| turn.client);
+pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
+    let is_kept = |turn: &&Tenure| turn.span.to >= fault.span.to && fault.span.to != NEVER;
+    let holder = run.tenure_at(fault.span.from).filter(is_kept).map(|turn| turn.client);
     let kept =
         holder.map(|it| [format!("down, but it keeps {it}’s lock"), format!("keeps {it}’s lock")]);
-    kept.into_iter().flatten().chain(forms(["down"])).collect()
+    kept.into_iter().flatten().chain(label_variants(["down"])).collect()
 }
 
 /// The time from the end of a lease until the service ends the lock.
-pub fn unnoticed(service: ServiceKind) -> Forms {
+pub fn expiry_lag(service: ServiceKind) -> LabelVariants {
     vec![format!("{} notices late", service_name(service))]
 }
 
 /// The lease of a turn, if the picture shows its whole length. On a shorter bar, it would mislead.
-fn lease(run: &Run, turn: &Turn) -> Option<String> {
+fn lease_text(run: &Run, turn: &Tenure) -> Option<String> {
     let Some(lease) = run.setup().granted_lease().finite() else { return Some("no expiry".into()) };
-    let is_whole = turn.span.length() >= lease * 9 / 10
+    let is_whole = turn.span.duration() >= lease * 9 / 10
         || run.unused_lease().is_some_and(|(first, _)| first == turn);
-    is_whole.then(|| format!("lease of {}", seconds(lease)))
+    is_whole.then(|| format!("lease of {}", format_duration(lease)))
 }
 
 /// Jobs or leaders that are at work at once.
-pub fn at_work(overlap: &Overlap, workload: WorkloadKind) -> Forms {
-    let (count, length) = (number(overlap.clients.len()), about(overlap.span.length()));
+pub fn work_overlap(overlap: &Overlap, workload: WorkloadKind) -> LabelVariants {
+    let (count, length) =
+        (spell_number(overlap.clients.len()), format_approx(overlap.span.duration()));
     let what = if workload.is_scheduled() { "jobs" } else { "leaders" };
     vec![
         format!("{count} {what} at once for {length}"),

@@ -4,20 +4,20 @@ mod clients;
 mod lock;
 mod storage;
 
-pub use clients::{Thought, *};
+pub use clients::*;
 pub use lock::*;
 use locksim_model::WorkloadKind;
-pub use storage::{refusal, *};
+pub use storage::{rejected_write, *};
 
 /// The forms of a label, from the longest to the shortest.
-pub type Forms = Vec<String>;
+pub type LabelVariants = Vec<String>;
 
-fn forms<const N: usize>(words: [&str; N]) -> Forms {
+fn label_variants<const N: usize>(words: [&str; N]) -> LabelVariants {
     words.map(String::from).into()
 }
 
 /// What A cannot know of the lock service, of B and of the storage.
-pub fn veils(workload: WorkloadKind) -> [Forms; 3] {
+pub fn client_view_placeholders(workload: WorkloadKind) -> [LabelVariants; 3] {
     let stored = match workload {
         WorkloadKind::Update | WorkloadKind::Leader => "later changes",
         WorkloadKind::Cron => "what arrives",

@@ -1,24 +1,24 @@
 //! Sentences about etcd.
 
-use super::{Election, ServiceWords};
+use super::{ElectionText, ServiceText};
 
-pub static WORDS: ServiceWords = ServiceWords {
+pub static TEXT: ServiceText = ServiceText {
     name: "etcd",
-    program: "etcd",
-    server: "etcd",
-    without_tokens: None,
-    without_values: Some("etcd has no random lock value."),
+    server_software: "etcd",
+    server_prefix: "etcd",
+    no_token_reason: None,
+    no_value_reason: Some("etcd has no random lock value."),
     renewal: "A session of etcd renews its lease by itself, whatever the program does.",
-    expired: |client| {
+    describe_expiry: |client| {
         format!("etcd looks every half second. It sees that {client}’s lease is over, and ends it.")
     },
     clock_jump: Some("Leases of etcd go by a monotonic clock, which nobody can set."),
-    election: Some(Election {
-        lost: "etcd loses its leader. Until there is another one, nobody gets an answer.",
-        won: "etcd has a new leader. It gives every lease its full length again, and 1 s more.",
+    election: Some(ElectionText {
+        leader_lost: "etcd loses its leader. Until there is another one, nobody gets an answer.",
+        leader_elected: "etcd has a new leader. It gives every lease its full length again, and 1 s more.",
     }),
     promotion: None,
-    in_doubt: None,
-    unlock: None,
-    limits: None,
+    describe_in_doubt: None,
+    manual_unlock: None,
+    limits_caveat: None,
 };

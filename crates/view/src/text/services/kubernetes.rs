@@ -1,26 +1,26 @@
 //! Sentences about Kubernetes.
 
-use super::{Election, ServiceWords};
+use super::{ElectionText, ServiceText};
 
-pub static WORDS: ServiceWords = ServiceWords {
+pub static TEXT: ServiceText = ServiceText {
     name: "Kubernetes",
-    program: "Kubernetes",
-    server: "kubernetes",
-    without_tokens: None,
-    without_values: Some("Kubernetes has no random lock value."),
+    server_software: "Kubernetes",
+    server_prefix: "kubernetes",
+    no_token_reason: None,
+    no_value_reason: Some("Kubernetes has no random lock value."),
     renewal: "client-go renews the Lease by itself, whatever the program does.",
-    expired: |client| {
+    describe_expiry: |client| {
         format!("A waiter has seen no renewal by {client} for a whole lease, and takes over.")
     },
     clock_jump: Some("Each waiter times the Lease by its own monotonic clock."),
-    election: Some(Election {
-        lost: "The etcd of Kubernetes loses its leader. Nobody gets an answer.",
-        won: "Kubernetes answers again. It gives the holder no extra time.",
+    election: Some(ElectionText {
+        leader_lost: "The etcd of Kubernetes loses its leader. Nobody gets an answer.",
+        leader_elected: "Kubernetes answers again. It gives the holder no extra time.",
     }),
     promotion: None,
-    in_doubt: None,
-    unlock: None,
-    limits: Some(
+    describe_in_doubt: None,
+    manual_unlock: None,
+    limits_caveat: Some(
         "A freeze during a renewal counts against RenewDeadline. A takeover can take longer than LeaseDuration plus RetryPeriod. That common formula leaves out the waiter’s jitter.",
     ),
 };

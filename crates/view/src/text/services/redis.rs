@@ -1,25 +1,25 @@
 //! Sentences about Redis.
 
-use super::ServiceWords;
+use super::ServiceText;
 
-pub static WORDS: ServiceWords = ServiceWords {
+pub static TEXT: ServiceText = ServiceText {
     name: "Redis",
-    program: "Redis",
-    server: "redis",
-    without_tokens: Some(
+    server_software: "Redis",
+    server_prefix: "redis",
+    no_token_reason: Some(
         "Redis has no fencing token: its lock value is random. A counter can stand in for one, see \
          the options.",
     ),
-    without_values: None,
+    no_value_reason: None,
     renewal: "Nothing renews a key of Redis by itself.",
-    expired: |client| format!("{client}’s key expires, by the clock of Redis."),
+    describe_expiry: |client| format!("{client}’s key expires, by the clock of Redis."),
     clock_jump: None,
     election: None,
     promotion: Some(
         "Sentinel waits 30 s by default before it promotes a replica. A shorter lease is over by \
          then.",
     ),
-    in_doubt: None,
-    unlock: Some("Delete its key in Redis."),
-    limits: None,
+    describe_in_doubt: None,
+    manual_unlock: Some("Delete its key in Redis."),
+    limits_caveat: None,
 };

@@ -1,19 +1,19 @@
 //! Sentences about Redlock.
 
-use super::ServiceWords;
+use super::ServiceText;
 
-pub static WORDS: ServiceWords = ServiceWords {
+pub static TEXT: ServiceText = ServiceText {
     name: "Redlock",
-    program: "Redis",
-    server: "redis",
-    without_tokens: Some("Redlock has no fencing token: its lock value is random."),
-    without_values: None,
+    server_software: "Redis",
+    server_prefix: "redis",
+    no_token_reason: Some("Redlock has no fencing token: its lock value is random."),
+    no_value_reason: None,
     renewal: "Nothing renews the keys of Redlock by itself.",
-    expired: |client| format!("{client}’s keys expire, by the clocks of the servers."),
+    describe_expiry: |client| format!("{client}’s keys expire, by the clocks of the servers."),
     clock_jump: None,
     election: None,
     promotion: None,
-    in_doubt: None,
-    unlock: Some("Delete its key on every Redis server."),
-    limits: None,
+    describe_in_doubt: None,
+    manual_unlock: Some("Delete its key on every Redis server."),
+    limits_caveat: None,
 };

@@ -1,19 +1,19 @@
 //! Sentences about ShedLock.
 
-use super::ServiceWords;
+use super::ServiceText;
 
-pub static WORDS: ServiceWords = ServiceWords {
+pub static TEXT: ServiceText = ServiceText {
     name: "ShedLock",
-    program: "PostgreSQL",
-    server: "shedlock",
-    without_tokens: Some("The row of ShedLock has no fencing token."),
-    without_values: Some("ShedLock has no random lock value."),
+    server_software: "PostgreSQL",
+    server_prefix: "shedlock",
+    no_token_reason: Some("The row of ShedLock has no fencing token."),
+    no_value_reason: Some("ShedLock has no random lock value."),
     renewal: "ShedLock renews a lock only with its KeepAliveLockProvider.",
-    expired: |client| format!("{client}’s lock counts as over: its lock_until has passed."),
+    describe_expiry: |client| format!("{client}’s lock counts as over: its lock_until has passed."),
     clock_jump: None,
     election: None,
     promotion: None,
-    in_doubt: None,
-    unlock: Some("Set lock_until of its row to the present time."),
-    limits: None,
+    describe_in_doubt: None,
+    manual_unlock: Some("Set lock_until of its row to the present time."),
+    limits_caveat: None,
 };

@@ -1,89 +1,109 @@
 //! Why nobody worked for so long. Each sentence begins with a space.
 
 use locksim_analysis::diagnosis::Cause;
-use locksim_analysis::explanation::{Downtime, Holdup};
-use locksim_model::{Ended, Fault, Protocol, RecordRules, Setup};
+use locksim_analysis::explanation::{Downtime, DowntimeCause};
+use locksim_model::{Fault, LockEndReason, Protocol, RecordRules, Setup};
 use locksim_params::schema;
 
 use super::causes::{begins_with_service, sentence_case};
 use crate::text::faults::{Tense, fault_clause};
-use crate::text::names::{list, service_name};
-use crate::text::phrases::seconds;
+use crate::text::names::{join_with_and, service_name};
+use crate::text::phrases::format_duration;
 
 /// Some faults as the beginning of a sentence. `None` if there are none.
-pub fn faults<'a>(faults: impl IntoIterator<Item = &'a Fault>, setup: &Setup) -> Option<String> {
+pub fn describe_faults<'a>(
+    faults: impl IntoIterator<Item = &'a Fault>,
+    setup: &Setup,
+) -> Option<String> {
     let faults: Vec<&Fault> = faults.into_iter().collect();
     let mut clauses: Vec<String> =
         faults.iter().map(|it| fault_clause(it, setup, Tense::Past)).collect();
     clauses.dedup();
-    Some(sentence_case(list(&clauses), begins_with_service(faults.first()?)))
+    Some(sentence_case(join_with_and(&clauses), begins_with_service(faults.first()?)))
 }
 
 /// The faults and the rules that made it so long, apart from causes that are `told` already.
-pub fn reasons(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
-    let faults = untold_faults(downtime, setup, told).map(|it| format!(" {it}."));
-    faults.unwrap_or_default() + &rules(downtime, setup, told)
+pub fn explain_downtime(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
+    let faults = describe_unmentioned_faults(downtime, setup, told).map(|it| format!(" {it}."));
+    faults.unwrap_or_default() + &describe_protocol_delays(downtime, setup, told)
 }
 
 /// Only the faults, as the beginning of a sentence.
-pub fn untold_faults(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> Option<String> {
-    faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), setup)
+pub fn describe_unmentioned_faults(
+    downtime: &Downtime,
+    setup: &Setup,
+    told: &[Cause],
+) -> Option<String> {
+    describe_faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), setup)
 }
 
 /// The same without the faults.
-pub fn rules(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
-    let Downtime { holder, awaited, ref holdups, .. } = *downtime;
+pub fn describe_protocol_delays(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
+    let Downtime { holder, awaited_lock_end, ref causes, .. } = *downtime;
     let service = service_name(setup.service.kind());
     let who = holder.map_or("The last holder".into(), |it| it.to_string());
-    let lease = seconds(setup.granted_lease());
-    let say = |holdup: &Holdup| match holdup {
-        Holdup::NoRelease
-            if awaited == Some(Ended::Expired) && !holdups.contains(&Holdup::Grace) =>
+    let lease = format_duration(setup.granted_lease());
+    let say = |holdup: &DowntimeCause| match holdup {
+        DowntimeCause::NoRelease
+            if awaited_lock_end == Some(LockEndReason::Expired)
+                && !causes.contains(&DowntimeCause::SessionGrace) =>
         {
             format!(" {who} did not release the lock, so its lease of {lease} had to run out.")
         }
-        Holdup::NoRelease => format!(" {who} did not release the lock."),
-        Holdup::Hold if told.contains(&Cause::Setting(&schema::HOLD)) => String::new(),
-        Holdup::Hold => {
-            format!(" The lock has a minimum hold of {}.", seconds(setup.workload.hold()))
+        DowntimeCause::NoRelease => format!(" {who} did not release the lock."),
+        DowntimeCause::MinimumHold if told.contains(&Cause::Setting(&schema::HOLD)) => {
+            String::new()
         }
-        Holdup::Grace => format!(" {service} ends a session only after twice its TTL of {lease}."),
-        Holdup::Keepalive => {
+        DowntimeCause::MinimumHold => {
+            format!(
+                " The lock has a minimum hold of {}.",
+                format_duration(setup.workload.min_hold())
+            )
+        }
+        DowntimeCause::SessionGrace => {
+            format!(" {service} ends a session only after twice its TTL of {lease}.")
+        }
+        DowntimeCause::Keepalive => {
             format!(
                 " Only TCP keepalive noticed the silent host, after {}.",
-                seconds(setup.profile().keepalive())
+                format_duration(setup.profile().keepalive())
             )
         }
-        Holdup::LockDelay => {
+        DowntimeCause::LockDelay => {
             format!(
                 " The lock-delay held the lock back for {}.",
-                seconds(setup.profile().lock_delay())
+                format_duration(setup.profile().lock_delay())
             )
         }
-        Holdup::Polling => polling(setup),
+        DowntimeCause::Polling => describe_polling(setup),
     };
-    let names_lease = holdups.iter().any(|it| matches!(it, Holdup::NoRelease | Holdup::Grace));
-    let expiry = match awaited {
-        Some(Ended::Expired) if !names_lease => {
+    let names_lease = causes
+        .iter()
+        .any(|it| matches!(it, DowntimeCause::NoRelease | DowntimeCause::SessionGrace));
+    let expiry = match awaited_lock_end {
+        Some(LockEndReason::Expired) if !names_lease => {
             Some(format!(" {who}’s lease of {lease} had to run out."))
         }
-        Some(Ended::Revoked) => {
+        Some(LockEndReason::Revoked) => {
             Some(format!(" The lock stayed with {who} until somebody took it away."))
         }
         _ => None,
     };
-    expiry.into_iter().chain(holdups.iter().map(say)).collect()
+    expiry.into_iter().chain(causes.iter().map(say)).collect()
 }
 
-fn polling(setup: &Setup) -> String {
+fn describe_polling(setup: &Setup) -> String {
     let (least, most) = match setup.profile().protocol {
-        Protocol::Sessions(rules) => (rules.delay_retry, rules.delay_retry),
-        Protocol::Keys(rules) => (rules.polling.retry, rules.polling.retry * 5 / 4),
+        Protocol::Sessions(rules) => {
+            (rules.lock_delay_retry_interval, rules.lock_delay_retry_interval)
+        }
+        Protocol::Keys(rules) => (rules.polling.retry_delay, rules.polling.retry_delay * 5 / 4),
         Protocol::Record(_) | Protocol::Connection(_) => {
             let interval = setup.renewal_interval();
-            (interval, interval + RecordRules::jitter(interval))
+            (interval, interval + RecordRules::max_jitter(interval))
         }
     };
-    let range = if least == most { String::new() } else { format!(" to {}", seconds(most)) };
-    format!(" A waiter asks only every {}{range}.", seconds(least))
+    let range =
+        if least == most { String::new() } else { format!(" to {}", format_duration(most)) };
+    format!(" A waiter asks only every {}{range}.", format_duration(least))
 }

@@ -1,6 +1,6 @@
 //! Links as students hand them in.
 
-use locksim_view::course::submissions;
+use locksim_view::course::parse_submissions;
 
 const ONE: &str = "exercise=1&pause=9";
 const TWO: &str = "exercise=8&service=redlock&scenario=custom&faults=crash:A:1,crash:B:2";
@@ -9,7 +9,7 @@ const TWO: &str = "exercise=8&service=redlock&scenario=custom&faults=crash:A:1,c
 fn found(text: &str) -> Vec<(String, String)> {
     let address = |query| format!("https://example.org/exercises.html?{query}");
     let text = text.replace("@1", &address(ONE)).replace("@2", &address(TWO));
-    let all = submissions(&text).into_iter();
+    let all = parse_submissions(&text).into_iter();
     all.map(|it| (it.student, it.answer.map_or_else(|why| why, |query| query.print()))).collect()
 }
 

@@ -4,18 +4,18 @@ mod homework;
 mod lesson;
 mod veil;
 
-use locksim_model::{Ended, EventKind, Outcome};
+use locksim_model::{EventKind, LockEndReason, Outcome};
 use locksim_params::{Query, ResolvedQuery};
-use locksim_test_support::{A, Played, has};
+use locksim_test_support::{A, SimulatedRun, has_event};
 use locksim_view::course::{EXERCISES, Exercise, Goal, Grade, Grading};
-use locksim_view::diagram::{Place, Scene};
+use locksim_view::diagram::{Placement, Scene};
 
 const TEACHING: &str = include_str!("../../../../../docs/teaching.md");
 
 fn grade(link: &str) -> Grade {
     let (query, notices) = Query::parse(link);
     assert_eq!(notices, [], "{link}");
-    Grading::new(Exercise::numbered(query.view.exercise).expect("it exists"), &query).finish()
+    Grading::new(Exercise::by_number(query.view.exercise).expect("it exists"), &query).finish()
 }
 
 fn solutions() -> Vec<&'static str> {
@@ -25,9 +25,9 @@ fn solutions() -> Vec<&'static str> {
 #[test]
 fn every_start_keeps_the_rules_and_fails() {
     for (number, exercise) in (1..).zip(EXERCISES) {
-        assert_ne!(*Query::parse(exercise.start).0, Query::default());
-        assert_eq!(exercise.broken_rule(Query::parse(exercise.start).0.run()), None);
-        let start = grade(&format!("exercise={number}&{}", exercise.start));
+        assert_ne!(*Query::parse(exercise.start_query).0, Query::default());
+        assert_eq!(exercise.rule_violation(Query::parse(exercise.start_query).0.run()), None);
+        let start = grade(&format!("exercise={number}&{}", exercise.start_query));
         assert!(!start.is_solved, "{number}: {start:?}");
         assert_eq!(grade(&format!("exercise={number}")), start);
     }
@@ -93,7 +93,7 @@ fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away()
         if matches!(exercise.goal, Goal::Break(_)) && !link.contains("impossible") {
             let grade = grade(&format!("exercise={number}&impossible=on"));
             assert_eq!(
-                (grade.title.as_str(), grade.attack),
+                (grade.title.as_str(), grade.counterexample),
                 ("Not yet. It can be done.", None),
                 "{number}"
             );
@@ -113,7 +113,7 @@ fn a_right_claim_counts_only_with_an_attack_that_would_beat_redis() {
 
 #[test]
 fn another_beginning_alone_does_not_beat_the_check() {
-    let start = EXERCISES[1].start;
+    let start = EXERCISES[1].start_query;
     for anchor in ["acquired", "work", "checked", "write"] {
         assert!(!grade(&format!("exercise=2&{}", start.replace("work~0.25", anchor))).is_solved);
     }
@@ -121,12 +121,14 @@ fn another_beginning_alone_does_not_beat_the_check() {
 
 #[test]
 fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
-    let attack = grade("exercise=6").attack.expect("it is beaten");
+    let attack = grade("exercise=6").counterexample.expect("it is beaten");
     assert!(Outcome::of(*attack.setup()).lost_updates > 0);
     for lease in 2..=25 {
         let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
-        let trace = Played::of(&grade.attack.expect("it is attacked"));
-        let is_beaten = has(&trace, |it| it == EventKind::Ended { client: A, why: Ended::Expired });
+        let trace = SimulatedRun::of(&grade.counterexample.expect("it is attacked"));
+        let is_beaten = has_event(&trace, |it| {
+            it == EventKind::LockEnded { client: A, reason: LockEndReason::Expired }
+        });
         assert_eq!((is_beaten, grade.is_solved), (lease < 19, lease == 19), "{lease}");
     }
 }
@@ -136,14 +138,14 @@ fn an_attack_gets_the_same_grade_from_its_scene_and_none_from_another() {
     let mut attacks = 0;
     for link in solutions() {
         let query = Query::parse(link).0;
-        let exercise = Exercise::numbered(query.view.exercise).expect("it exists");
+        let exercise = Exercise::by_number(query.view.exercise).expect("it exists");
         let Grading::Attacking(attack) = Grading::new(exercise, &query) else { continue };
         let grade_by = |query: &ResolvedQuery| {
-            let scene = Scene::of(query, Place::Page);
-            attack.grade_by(&scene.run, &scene.verdict)
+            let scene = Scene::of(query, Placement::Page);
+            attack.grade_from_run(&scene.run, &scene.verdict)
         };
         assert_eq!(grade_by(&query), Some(grade(link)), "{link}");
-        assert_eq!(grade_by(&Query::parse(exercise.start).0), None, "{link}");
+        assert_eq!(grade_by(&Query::parse(exercise.start_query).0), None, "{link}");
         attacks += 1;
     }
     assert_eq!(attacks, 10);

@@ -2,25 +2,26 @@
 
 use locksim_analysis::Run;
 use locksim_model::{Duration, EventKind, Time};
-use locksim_params::{Params, Query, View};
-use locksim_test_support::{A, any_setups, link, millis, sample, sweep};
-use locksim_view::diagram::{Place, Scene};
-use locksim_view::text::{log_text, sentence};
+use locksim_params::{Params, Query, ViewOptions};
+use locksim_test_support::{A, any_setups, millis, query_string, sample, sweep};
+use locksim_view::diagram::{Placement, Scene};
+use locksim_view::text::{log_text, run_summary};
 
 use crate::support::layout::flaw;
 
 fn veiled(params: Params) -> Scene {
     Scene::of(
-        &Query { params, view: View { veil: true, ..Query::default().view } }.resolve(),
-        Place::Page,
+        &Query { params, view: ViewOptions { client_view: true, ..Query::default().view } }
+            .resolve(),
+        Placement::Page,
     )
 }
 
 /// All that a page makes of a veiled run.
 fn shown(params: Params) -> String {
     let scene = veiled(params);
-    let pictures = [358.0, 1_080.0].map(|width| scene.still(width));
-    let words = (sentence(&scene.run), log_text(&scene.run), scene.spoken());
+    let pictures = [358.0, 1_080.0].map(|width| scene.static_diagram(width));
+    let words = (run_summary(&scene.run), log_text(&scene.run), scene.alt_text());
     format!("{pictures:?} {words:?} {:?} {:?}", scene.verdict, scene.story())
 }
 
@@ -32,25 +33,25 @@ fn heard(run: &Run) -> Vec<(Duration, EventKind)> {
         awake += since.map_or(Duration::ZERO, |since| event.at.since(since));
         if matches!(
             event.kind,
-            EventKind::Due { .. } | EventKind::Checked { .. } | EventKind::GaveUp { .. }
+            EventKind::JobDue { .. } | EventKind::LeaseChecked { .. } | EventKind::Aborted { .. }
         ) {
             awake = event.at.since(Time::ZERO);
         }
         since = match event.kind {
             EventKind::Paused { .. } => None,
-            EventKind::Woke => Some(event.at),
+            EventKind::Resumed => Some(event.at),
             _ => since.map(|_| event.at),
         };
         let is_library = matches!(
             event.kind,
-            EventKind::Extended { .. }
-                | EventKind::PromiseOver
-                | EventKind::LearnedLoss { heeded: false, .. }
-                | EventKind::InDoubt
-                | EventKind::BackInTouch
+            EventKind::Renewed { .. }
+                | EventKind::LocalLeaseExpired
+                | EventKind::LossDetected { handled: false, .. }
+                | EventKind::SessionSuspended
+                | EventKind::SessionResumed
                 | EventKind::Finished
         );
-        if !is_library && !matches!(event.kind, EventKind::Paused { .. } | EventKind::Woke) {
+        if !is_library && !matches!(event.kind, EventKind::Paused { .. } | EventKind::Resumed) {
             heard.push((awake, event.kind));
         }
     }
@@ -67,10 +68,10 @@ fn a_safe_run_and_a_fatal_one_look_the_same_to_a() {
     ] {
         let [safe, fatal] = [safe, fatal].map(|it| Query::parse(it).0.params);
         assert!(
-            Run::of(&safe.resolve()).losers().is_empty()
-                && !Run::of(&fatal.resolve()).losers().is_empty()
+            Run::of(&safe.resolve()).overwritten_clients().is_empty()
+                && !Run::of(&fatal.resolve()).overwritten_clients().is_empty()
         );
-        assert!(shown(safe) == shown(fatal), "{}", link(&fatal));
+        assert!(shown(safe) == shown(fatal), "{}", query_string(&fatal));
     }
 }
 
@@ -81,14 +82,14 @@ fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
         shown(params("workload=cron&scenario=pause&pause=2"))
             == shown(params("workload=cron&pause=3"))
     );
-    let told = log_text(&Run::of(&params("check=on&obey=on").resolve()).veiled());
+    let told = log_text(&Run::of(&params("check=on&obey=on").resolve()).client_view());
     assert!(told.contains("8.33 s  A          A notices that its lease is over"), "{told}");
 }
 
 #[test]
 fn two_runs_in_which_a_hears_the_same_show_the_same() {
     let mut telling = 0;
-    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
+    for params in sample(any_setups()).take(sweep::input_count(3_000)) {
         let run = Run::of(&params.resolve());
         let others = [
             Params { pause: millis(300), ..params },
@@ -103,23 +104,25 @@ fn two_runs_in_which_a_hears_the_same_show_the_same() {
             assert!(
                 shown(*run.params()) == shown(*other.params()),
                 "{}\n{}",
-                link(run.params()),
-                link(other.params())
+                query_string(run.params()),
+                query_string(other.params())
             );
-            telling += usize::from(run.losers().is_empty() != other.losers().is_empty());
+            telling += usize::from(
+                run.overwritten_clients().is_empty() != other.overwritten_clients().is_empty(),
+            );
         }
     }
-    assert!(telling > sweep::hits(30), "only {telling} pairs of a safe run and a fatal one");
+    assert!(telling > sweep::min_hits(30), "only {telling} pairs of a safe run and a fatal one");
 }
 
 #[test]
 fn any_run_can_be_veiled_and_then_has_no_flaw_and_no_word_of_a_freeze_or_a_loss() {
-    for params in sample(any_setups()).take(sweep::inputs(1_000)) {
+    for params in sample(any_setups()).take(sweep::input_count(1_000)) {
         let scene = veiled(params);
         for width in [288.0, 358.0, 1_080.0] {
-            assert_eq!(flaw(&scene.still(width), true), None, "{}", link(&params));
+            assert_eq!(flaw(&scene.static_diagram(width), true), None, "{}", query_string(&params));
         }
-        let told = sentence(&scene.run) + &scene.spoken();
+        let told = run_summary(&scene.run) + &scene.alt_text();
         assert!(!["freez", "wakes", "data is lost"].iter().any(|it| told.contains(it)), "{told}");
     }
 }

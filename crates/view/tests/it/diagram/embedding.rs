@@ -1,8 +1,8 @@
 //! What other pages are given: snippets.
 
-use locksim_params::{Query, Subject, ThemeChoice};
+use locksim_params::{Query, QuizSubject, ThemeChoice};
 use locksim_view::diagram::embed::{
-    Choices, Freedom, Host, address, file, height, single_file, snippet,
+    EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, snippet, support_file,
 };
 
 const SITE: &str = "https://your.host/locks/";
@@ -16,19 +16,19 @@ fn run(link: &str) -> Query {
 }
 
 fn plain(host: Host, link: &str) -> String {
-    snippet(SITE, &run(link), &Choices::new(host))
+    snippet(SITE, &run(link), &EmbedOptions::new(host))
 }
 
 /// A run and choices in which nothing is left at its default.
-fn chosen(host: Host) -> (Query, Choices) {
+fn chosen(host: Host) -> (Query, EmbedOptions) {
     let run =
         run("service=redis&scenario=custom&faults=pause:A:work~0.25:8,crash:redis1:4:2&t=6.5");
-    let choices = Choices {
+    let choices = EmbedOptions {
         host,
         package: None,
         theme: ThemeChoice::Dark,
-        freedom: Freedom::Nothing,
-        question: Some(Subject::Holder),
+        editable: EditScope::Nothing,
+        question: Some(QuizSubject::Holder),
         title: "Who has it?".into(),
     };
     (run, choices)
@@ -50,7 +50,7 @@ fn a_snippet_reserves_its_height_and_has_a_link_for_those_without_scripts() {
 
 #[test]
 fn the_script_comes_from_npm_only_if_a_package_is_chosen() {
-    let choices = Choices { package: Some("@some/locks"), ..Choices::new(Host::Html) };
+    let choices = EmbedOptions { package: Some("@some/locks"), ..EmbedOptions::new(Host::Html) };
     let script = concat!("npm/@some/locks@", env!("CARGO_PKG_VERSION"), "/embed.js");
     assert!(snippet(SITE, &run(""), &choices).contains(script));
     assert!(Host::ALL.iter().all(|&host| !plain(host, "").contains("npm")));
@@ -58,7 +58,8 @@ fn the_script_comes_from_npm_only_if_a_package_is_chosen() {
 
 #[test]
 fn a_single_file_has_its_run_its_title_as_text_and_its_picture() {
-    let choices = Choices { title: "</title><script>@query@".into(), ..Choices::new(Host::Html) };
+    let choices =
+        EmbedOptions { title: "</title><script>@query@".into(), ..EmbedOptions::new(Host::Html) };
     let saved = |blank| single_file(blank, SITE, &run("pause=3"), &choices);
     let html =
         saved(include_str!("../../../../../assets/v1/index.html")).expect("it has the marks");
@@ -76,7 +77,7 @@ fn an_iframe_is_lazy_and_has_a_title_and_room_for_its_run() {
         plain(Host::Iframe, ""),
         format!("<iframe src=\"{src}\" {rest} style=\"border: 0\" {end}")
     );
-    assert!(height(&run("clients=5").resolve()) > 500);
+    assert!(figure_height(&run("clients=5").resolve()) > 500);
 }
 
 #[test]
@@ -85,7 +86,8 @@ fn a_readme_has_the_animation_unless_there_is_a_question() {
         plain(Host::Readme, "pause=3"),
         "[![etcd: A freezes](lock-etcd-pause-d0e6880c.gif)](<https://your.host/locks/v1/?pause=3>)\n"
     );
-    let choices = Choices { question: Some(Subject::Stored), ..Choices::new(Host::Readme) };
+    let choices =
+        EmbedOptions { question: Some(QuizSubject::Stored), ..EmbedOptions::new(Host::Readme) };
     assert_eq!(
         snippet(SITE, &run(""), &choices),
         "[etcd: A freezes](<https://your.host/locks/v1/?quiz=stored>)\n"
@@ -104,7 +106,7 @@ fn every_choice_is_in_the_snippet() {
              width=\"100%\" height=\"440\" style=\"border: 0\" loading=\"lazy\"></iframe>\n"
         )
     );
-    let element = snippet(SITE, &run, &Choices { host: Host::Html, ..choices });
+    let element = snippet(SITE, &run, &EmbedOptions { host: Host::Html, ..choices });
     let attributes = "service=\"redis\" scenario=\"custom\" \
                       faults=\"pause:A:work~0.25:8,crash:redis1:4:2\" t=\"6.5\" theme=\"dark\" \
                       controls=\"none\" quiz=\"holder\" title=\"Who has it?\" ";
@@ -114,7 +116,9 @@ fn every_choice_is_in_the_snippet() {
 #[test]
 fn a_title_is_text_and_nothing_else_in_every_host() {
     let run = run("pause=3");
-    let of = |host| snippet(SITE, &run, &Choices { title: NASTY.into(), ..Choices::new(host) });
+    let of = |host| {
+        snippet(SITE, &run, &EmbedOptions { title: NASTY.into(), ..EmbedOptions::new(host) })
+    };
     let escaped = "A &#34;quoted&#34; &#60;b&#62;&#38;amp&#59; &#96;tick&#96; &#91;x&#93;(y) &#92; \
                    &#123;z&#125; &#123;&#123;&#60; s &#62;&#125;&#125; &#42;/";
     for &host in Host::ALL.iter().filter(|&&host| host != Host::Hugo) {
@@ -144,11 +148,11 @@ fn every_address_in_a_snippet_is_the_query_that_was_chosen() {
         "scenario=custom&starts=1,0&faults=delay:A-storage:write~0.5:8&clients=5&jitter=2.5",
     ];
     for &host in Host::ALL.iter().filter(|&&host| host != Host::Hugo) {
-        let plain = links.map(|link| (run(link), Choices::new(host)));
+        let plain = links.map(|link| (run(link), EmbedOptions::new(host)));
         for (run, choices) in plain.into_iter().chain([chosen(host)]) {
             let wanted = choices.query(&run);
             let found = addresses(&snippet(SITE, &run, &choices));
-            assert_eq!(found, [address(SITE, &wanted)], "{host:?}");
+            assert_eq!(found, [figure_url(SITE, &wanted)], "{host:?}");
             let query = found[0].split_once('?').map_or("", |(_, query)| query);
             let (query, notices) = Query::parse(query);
             assert!(notices.is_empty(), "{notices:?}");
@@ -161,9 +165,9 @@ fn every_address_in_a_snippet_is_the_query_that_was_chosen() {
 fn the_address_of_a_site_stays_whole_in_every_host() {
     let site = "https://your.host/a(b)/";
     let run = run("");
-    let markdown = snippet(site, &run, &Choices::new(Host::Readme));
+    let markdown = snippet(site, &run, &EmbedOptions::new(Host::Readme));
     assert!(markdown.ends_with("](<https://your.host/a(b)/v1/>)\n"), "{markdown}");
-    let iframe = snippet(site, &run, &Choices::new(Host::Iframe));
+    let iframe = snippet(site, &run, &EmbedOptions::new(Host::Iframe));
     assert!(iframe.starts_with("<iframe src=\"https://your.host/a(b)/v1/\" "), "{iframe}");
 }
 
@@ -171,7 +175,7 @@ fn the_address_of_a_site_stays_whole_in_every_host() {
 fn only_hugo_and_typescript_need_a_file() {
     for &host in Host::ALL {
         assert_eq!(
-            file(SITE, &Choices::new(host)).is_some(),
+            support_file(SITE, &EmbedOptions::new(host)).is_some(),
             [Host::Hugo, Host::Next].contains(&host)
         );
     }
@@ -180,7 +184,7 @@ fn only_hugo_and_typescript_need_a_file() {
 #[test]
 fn the_file_for_a_shortcode_has_the_address_of_the_site_and_no_other() {
     let site = "https://some.where/a&b/";
-    let text = file(site, &Choices::new(Host::Hugo)).expect("it needs one").text;
+    let text = support_file(site, &EmbedOptions::new(Host::Hugo)).expect("it needs one").text;
     assert_eq!(text.matches("https://").count(), 2, "{text}");
     assert!(text.contains("\"https://some.where/a&amp;b/v1/embed.js\""), "{text}");
     assert!(text.contains("\"https://some.where/a&amp;b/v1/?{{ querify "), "{text}");

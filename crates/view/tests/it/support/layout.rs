@@ -1,6 +1,6 @@
 //! Detection of layout defects in a diagram. The tests of `locksim-check` include this file too.
 
-use locksim_view::diagram::{Ink, Picture, Shape, Text};
+use locksim_view::diagram::{ColorRole, Diagram, Shape, Text};
 
 /// The room that the letters of a text take up. The table of widths is a little generous.
 fn room(text: &Text) -> (f64, f64, f64, f64) {
@@ -15,10 +15,11 @@ fn overlaps(one: (f64, f64, f64, f64), other: (f64, f64, f64, f64)) -> bool {
 
 /// Whether a line is the shaft of an arrow, or an edge of a tear.
 fn is_arrow_or_tear(shapes: &[Shape], place: usize) -> bool {
-    let Shape::Line { points, pen } = &shapes[place] else { return false };
+    let Shape::Line { points, stroke } = &shapes[place] else { return false };
     let has_head = matches!(shapes.get(place + 1),
-        Some(Shape::Area { corners, look }) if corners.len() == 3 && look.fill == Some(pen.ink));
-    has_head && matches!(pen.ink, Ink::Client(..)) || points.len() > 2 && pen.ink == Ink::Mute
+        Some(Shape::Polygon { corners, style }) if corners.len() == 3 && style.fill == Some(stroke.color));
+    has_head && matches!(stroke.color, ColorRole::Client(..))
+        || points.len() > 2 && stroke.color == ColorRole::Muted
 }
 
 /// Whether a line passes through an area.
@@ -36,32 +37,32 @@ fn crosses(points: &[(f64, f64)], area: (f64, f64, f64, f64)) -> bool {
 
 /// What is wrong with a picture: words over words, a disc, an arrow or a tear, or cut off. Or the
 /// name of a lane that reaches into the lane.
-pub fn flaw(picture: &Picture, is_at_rest: bool) -> Option<String> {
+pub fn flaw(picture: &Diagram, is_at_rest: bool) -> Option<String> {
     let texts: Vec<&Text> = picture
         .shapes
         .iter()
         .filter_map(|shape| match shape {
-            Shape::Text(text) if !text.flies => Some(text),
+            Shape::Text(text) if !text.is_moving => Some(text),
             _ => None,
         })
         .collect();
     for (place, text) in texts.iter().enumerate() {
         let area = room(text);
         if !(area.0.is_finite() && area.1.is_finite()) {
-            return Some(format!("“{}” is nowhere", text.words));
+            return Some(format!("“{}” is nowhere", text.content));
         }
         if area.0 < -1.0
             || area.2 > picture.width + 1.0
             || area.1 < -1.0
             || area.3 > picture.height + 1.0
         {
-            return Some(format!("“{}” is cut off", text.words));
+            return Some(format!("“{}” is cut off", text.content));
         }
-        if area.0 < picture.left / 2.0 && area.2 > picture.left + 1.0 {
-            return Some(format!("“{}” reaches into its lane", text.words));
+        if area.0 < picture.axis_left / 2.0 && area.2 > picture.axis_left + 1.0 {
+            return Some(format!("“{}” reaches into its lane", text.content));
         }
         if let Some(other) = texts[..place].iter().find(|other| overlaps(area, room(other))) {
-            return Some(format!("“{}” is over “{}”", text.words, other.words));
+            return Some(format!("“{}” is over “{}”", text.content, other.content));
         }
     }
     // A message in the air may pass over words.
@@ -73,23 +74,23 @@ pub fn flaw(picture: &Picture, is_at_rest: bool) -> Option<String> {
             continue;
         };
         let covers = |later: &Shape| match later {
-            Shape::Disc { center: (x, y), radius, .. } if *radius > 4.0 => {
+            Shape::Circle { center: (x, y), radius, .. } if *radius > 4.0 => {
                 overlaps((x - radius, y - radius, x + radius, y + radius), room(text))
             }
             _ => false,
         };
         if picture.shapes[place..].iter().any(covers) {
-            return Some(format!("a disc covers “{}”", text.words));
+            return Some(format!("a disc covers “{}”", text.content));
         }
     }
     // A token stands on its arrow, in a disc, and the number of an invoice on its mark.
-    let is_on_mark = |text: &&&Text| text.is_centred && text.words.chars().count() <= 5;
+    let is_on_mark = |text: &&&Text| text.is_centered && text.content.chars().count() <= 5;
     for (place, shape) in picture.shapes.iter().enumerate() {
         if let Shape::Line { points, .. } = shape
             && is_arrow_or_tear(&picture.shapes, place)
             && let Some(text) = texts.iter().find(|it| !is_on_mark(it) && crosses(points, room(it)))
         {
-            return Some(format!("an arrow or a tear crosses “{}”", text.words));
+            return Some(format!("an arrow or a tear crosses “{}”", text.content));
         }
     }
     None

@@ -3,7 +3,7 @@
 pub mod layout;
 
 use locksim_analysis::{Run, explain};
-use locksim_test_support::Played;
+use locksim_test_support::SimulatedRun;
 use locksim_view::text::{Verdict, verdict};
 
 /// Access to the analysis of a test run.
@@ -12,14 +12,14 @@ pub trait Analyze {
     fn analyzed(&self) -> Run;
 }
 
-impl Analyze for Played {
+impl Analyze for SimulatedRun {
     fn analyzed(&self) -> Run {
         Run::from_trace(&self.resolved, self.trace.clone())
     }
 }
 
 /// The page's verdict on a run, with plain spaces.
-pub fn said(trace: &Played) -> String {
+pub fn said(trace: &SimulatedRun) -> String {
     let verdict = verdict_of(&trace.analyzed());
     format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
 }

@@ -4,13 +4,13 @@ use locksim_analysis::Run;
 use locksim_analysis::comparison::{Difference, first_difference};
 use locksim_model::ServiceKind;
 use locksim_params::{Params, Query};
-use locksim_test_support::{custom_setups, setups};
-use locksim_view::text::comparison::parting;
-use locksim_view::text::{clock, log};
+use locksim_test_support::{custom_setups, update_setups};
+use locksim_view::text::comparison::describe_divergence;
+use locksim_view::text::{elapsed_rounded, step_log};
 use proptest::prelude::*;
 
 fn any_setup() -> impl Strategy<Value = Params> {
-    prop_oneof![setups(), custom_setups(ServiceKind::ALL)]
+    prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
 proptest! {
@@ -20,7 +20,7 @@ proptest! {
     #[test]
     fn a_run_differs_from_itself_in_nothing(run in any_setup()) {
         let mut query = Query { params: run, ..Query::default() };
-        query.put_beside(run);
+        query.set_comparison(run);
         prop_assert_eq!(query.view.compare, None);
         prop_assert_eq!(first_difference(&Run::of(&run.resolve()), &Run::of(&run.resolve())), None);
     }
@@ -39,7 +39,7 @@ proptest! {
         };
         prop_assert!(steps.iter().any(Option::is_some));
         for (trace, step) in [&this, &that].into_iter().zip(steps) {
-            let lines = log(trace);
+            let lines = step_log(trace);
             let step = lines.iter().find(|line| Some(line.number) == step);
             prop_assert!(step.is_none_or(|step| step.at >= at));
         }
@@ -57,11 +57,11 @@ fn difference(link: &str) -> Option<(String, [Step; 2])> {
     let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
     let found = first_difference(&traces[0], &traces[1])?;
     let step = |place: usize| {
-        let lines = log(&traces[place]);
+        let lines = step_log(&traces[place]);
         let line = lines.into_iter().find(|line| Some(line.number) == found.steps[place])?;
         Some((line.number, line.text))
     };
-    Some((clock(found.at).to_string(), [step(0), step(1)]))
+    Some((elapsed_rounded(found.at).to_string(), [step(0), step(1)]))
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn the_first_difference_is_told_with_both_steps() {
         let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
         let told = traces.each_ref();
         let difference = first_difference(told[0], told[1])?;
-        Some(parting(difference, told).replace('\u{a0}', " "))
+        Some(describe_divergence(difference, told).replace('\u{a0}', " "))
     };
     assert_eq!(tell(""), None);
     let told = tell("compare=storage:fencing").expect("they differ");

@@ -1,9 +1,9 @@
 //! Where nobody worked, the verdict says for how long, and why that long.
 
 use locksim_analysis::explain;
-use locksim_analysis::explanation::Holdup;
-use locksim_model::{Budget, Duration, WhatIf, WorkloadKind};
-use locksim_test_support::{link, linked, run, sample, sweep, workload_setups};
+use locksim_analysis::explanation::DowntimeCause;
+use locksim_model::{Duration, StepBudget, WhatIf, WorkloadKind};
+use locksim_test_support::{query_string, run, run_query, sample, sweep, workload_setups};
 
 use crate::support::{Analyze as _, said};
 
@@ -44,7 +44,7 @@ fn the_verdict_names_each_rule_that_kept_the_next_client_waiting() {
             "No leader for 67.1 s. A crashed and etcd was down for 60 s. Then B took over. A’s lease of 5 s had to run out. Nothing is lost.",
         ),
     ] {
-        assert_eq!(said(&linked(link)), verdict, "{link}");
+        assert_eq!(said(&run_query(link)), verdict, "{link}");
     }
 }
 
@@ -81,15 +81,15 @@ fn the_words_about_a_gap_have_the_faults_and_the_successor_of_that_gap() {
             "A’s release failed. A’s lease of 10 min had to run out.",
         ),
     ] {
-        let said = said(&linked(&format!("scenario=custom&workload={link}")));
+        let said = said(&run_query(&format!("scenario=custom&workload={link}")));
         assert!(said.contains(words), "{link}: {said}");
     }
 }
 
 #[test]
 fn a_rule_that_cost_nothing_is_not_named() {
-    let holdups = |link| explain(&linked(link).analyzed()).downtime.expect("B waits").holdups;
-    assert!(!holdups("library=client-go&scenario=crash").contains(&Holdup::NoRelease));
+    let holdups = |link| explain(&run_query(link).analyzed()).downtime.expect("B waits").causes;
+    assert!(!holdups("library=client-go&scenario=crash").contains(&DowntimeCause::NoRelease));
     assert_eq!(holdups("service=consul&workload=leader&lease=15&scenario=stop"), []);
     assert_eq!(holdups("service=postgres&workload=leader&scenario=crash"), []);
 }
@@ -97,7 +97,7 @@ fn a_rule_that_cost_nothing_is_not_named() {
 #[test]
 fn giving_up_is_called_the_price_of_safety_only_where_holding_on_is_not_safe() {
     let with =
-        |rest| said(&linked(&format!("workload=leader&lease=15&deadline=2&pause=30&{rest}")));
+        |rest| said(&run_query(&format!("workload=leader&lease=15&deadline=2&pause=30&{rest}")));
     assert!(with("scenario=partition").contains("price of safety"));
     assert!(with("scenario=outage").contains("Holding on would have been safe this time"));
 }
@@ -106,15 +106,15 @@ fn giving_up_is_called_the_price_of_safety_only_where_holding_on_is_not_safe() {
 fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
     for trace in sample(workload_setups())
         .filter(|it| it.workload == WorkloadKind::Leader)
-        .take(sweep::inputs(500))
+        .take(sweep::input_count(500))
         .map(run)
     {
-        let (said, link) = (said(&trace), link(trace.params()));
+        let (said, link) = (said(&trace), query_string(trace.params()));
         let has_gap = trace
             .analyzed()
-            .idle
+            .idle_intervals
             .iter()
-            .any(|it| it.to < trace.end && it.length() > Duration::ZERO);
+            .any(|it| it.to < trace.end && it.duration() > Duration::ZERO);
         let words = [
             "No leader for ",
             "No work for ",
@@ -124,8 +124,8 @@ fn every_verdict_on_leaders_gives_the_time_in_which_nobody_worked() {
         ];
         assert!(!has_gap || words.iter().any(|it| said.contains(it)), "{link}: {said}");
         if said.contains("price of safety") {
-            let holding_on = WhatIf::HoldOn.world(trace.setup).map(|it| {
-                it.outcome_at(trace.end + Duration::from_secs(600), &Budget::unlimited())
+            let holding_on = WhatIf::NoEarlyAbort.build_world(trace.setup).map(|it| {
+                it.outcome_at(trace.end + Duration::from_secs(600), &StepBudget::unlimited())
             });
             assert!(
                 holding_on.is_some_and(|it| it.is_unsafe()) && !trace.outcome.is_unsafe(),

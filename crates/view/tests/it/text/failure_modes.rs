@@ -4,8 +4,8 @@ use locksim_analysis::Run;
 use locksim_model::{OutcomeClass, ServiceKind, SpanKind};
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
-    OVERRUN, PROMPT, PROMPT_QUEUES, TWO_LEADERS, link, linked, pooled_run, run,
-    runs_with_concurrent_work, spans_of,
+    FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, OVERRUN_QUERY, SPLIT_BRAIN_QUERY,
+    pooled_run, query_string, run, run_query, runs_with_concurrent_work, spans_of,
 };
 use locksim_view::diagram::Story;
 use locksim_view::text::log_text;
@@ -14,11 +14,11 @@ use crate::support::{Analyze as _, said, verdict_of};
 
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
-    let run = Run::of(&linked("storage=fencing&again=on").resolved);
+    let run = Run::of(&run_query("storage=fencing&again=on").resolved);
     assert!(verdict_of(&run).reason.ends_with("so A began again."), "{:?}", verdict_of(&run));
     let story = Story::new(&run);
-    assert!(story.beats.iter().any(|beat| beat.caption == "A begins again."));
-    let vain = Run::of(&linked("service=redis&scenario=overrun&obey=on&again=on").resolved);
+    assert!(story.keyframes.iter().any(|beat| beat.caption == "A begins again."));
+    let vain = Run::of(&run_query("service=redis&scenario=overrun&obey=on&again=on").resolved);
     assert!(
         verdict_of(&vain).reason.contains("saved nothing in three attempts"),
         "{:?}",
@@ -29,40 +29,46 @@ fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
 #[test]
 fn a_fault_is_blamed_only_for_the_part_of_it_that_did_the_harm() {
     let gone_in_time =
-        said(&linked("service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1"));
+        said(&run_query("service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1"));
     assert!(gone_in_time.contains("Redis failed over and forgot A’s lock."), "{gone_in_time}");
     assert!(!gone_in_time.contains("old server"), "{gone_in_time}");
-    let stays = said(&linked("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
+    let stays = said(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
     assert!(stays.contains("A stayed with the old server"), "{stays}");
 }
 
 /// Asserts that the verdict on the run of `link` contains `text`.
 #[track_caller]
 fn assert_contains(link: &str, text: &str) {
-    let said = said(&linked(link));
+    let said = said(&run_query(link));
     assert!(said.contains(text), "{link}: {said}");
 }
 
 /// Asserts that the verdict on the run of `link` starts with `text`.
 #[track_caller]
 fn assert_starts_with(link: &str, text: &str) {
-    let said = said(&linked(link));
+    let said = said(&run_query(link));
     assert!(said.starts_with(text), "{link}: {said}");
 }
 
 #[test]
 fn the_verdict_reports_overlapping_jobs_and_split_brain() {
-    assert_starts_with(OVERRUN, "A and B ran the job at once for 5 min. The work took 10 min");
-    assert!(log_text(&linked(OVERRUN).analyzed()).contains("A and B both run the job"));
-    assert_starts_with(TWO_LEADERS, "A and B led at once for ");
-    assert_contains(&format!("{TWO_LEADERS}&storage=conditional"), "A and B led at once for ");
+    assert_starts_with(
+        OVERRUN_QUERY,
+        "A and B ran the job at once for 5 min. The work took 10 min",
+    );
+    assert!(log_text(&run_query(OVERRUN_QUERY).analyzed()).contains("A and B both run the job"));
+    assert_starts_with(SPLIT_BRAIN_QUERY, "A and B led at once for ");
+    assert_contains(
+        &format!("{SPLIT_BRAIN_QUERY}&storage=conditional"),
+        "A and B led at once for ",
+    );
 }
 
 #[test]
 fn every_verdict_on_concurrent_work_mentions_it() {
     for trace in runs_with_concurrent_work() {
         let said = said(&trace);
-        assert!(said.contains(" at once for "), "{}: {said}", link(trace.params()));
+        assert!(said.contains(" at once for "), "{}: {said}", query_string(trace.params()));
     }
 }
 
@@ -91,7 +97,7 @@ fn the_verdict_names_the_connection_pool() {
 
 #[test]
 fn the_verdict_says_whether_the_lock_survived_a_failover() {
-    for &service in PROMPT_QUEUES {
+    for &service in FAST_EXPIRY_SESSION_SERVICES {
         let said =
             said(&run(Params { service, scenario: Scenario::Failover, ..Params::default() }));
         assert!(said.contains("kept the lock through it"), "{said}");
@@ -108,8 +114,8 @@ fn the_verdict_says_whether_the_lock_survived_a_failover() {
 #[test]
 fn the_verdict_names_the_client_whose_key_was_deleted() {
     let trace =
-        linked("service=redis&scenario=pause&clients=3&work=4&pause=3&renew=off&release=naive");
-    let (second, said) = (spans_of(&trace, SpanKind::Truth)[1].client, said(&trace));
+        run_query("service=redis&scenario=pause&clients=3&work=4&pause=3&renew=off&release=naive");
+    let (second, said) = (spans_of(&trace, SpanKind::Ownership)[1].client, said(&trace));
     assert!(said.contains(&format!("A deleted {second}’s key")), "{said:?}");
 }
 
@@ -121,13 +127,13 @@ fn the_verdict_distinguishes_two_holders_from_an_expired_lease() {
         "service=redis&scenario=failover",
         "service=redlock&scenario=failover",
     ] {
-        let trace = linked(link);
+        let trace = run_query(link);
         let said = said(&trace);
         assert!(said.contains("A and B had the lock at once"), "{link}: {said}");
     }
-    for &service in PROMPT {
+    for &service in FAST_EXPIRY_SERVICES {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
-            let trace = linked(&format!("service={}&scenario={scenario}", service.word()));
+            let trace = run_query(&format!("service={}&scenario={scenario}", service.keyword()));
             let said = said(&trace);
             assert!(
                 said.contains("on a lease of 5 s") && !said.contains("at once"),
@@ -139,7 +145,7 @@ fn the_verdict_distinguishes_two_holders_from_an_expired_lease() {
 
 #[test]
 fn the_verdict_explains_a_failed_release() {
-    for service in ServiceKind::WORDS {
+    for service in ServiceKind::KEYWORDS {
         for workload in ["update", "cron"] {
             let link = format!(
                 "service={service}&workload={workload}&renew=on&scenario=custom&faults=leak:A:0"
@@ -177,7 +183,7 @@ fn the_verdict_reports_a_duplicated_job() {
 fn the_verdict_and_the_log_summarize_a_day_of_missed_jobs() {
     let link = "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
     assert_starts_with(link, "The job did not run for 24 h. A crashed.");
-    let log = log_text(&linked(link).analyzed());
+    let log = log_text(&run_query(link).analyzed());
     assert!(log.contains("Jobs 3 to 144 go like job 2.") && log.lines().count() < 40, "{log}");
 }
 
@@ -191,7 +197,7 @@ fn the_verdict_reports_a_healthy_leader_that_stepped_down() {
 
 #[test]
 fn the_verdict_on_a_leader_change_starts_with_the_downtime() {
-    for service in PROMPT.iter().map(|it| it.word()) {
+    for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         for rest in ["crash", "stop", "stop&shutdown=keep"] {
             let link = format!("service={service}&workload=leader&scenario={rest}");
             assert_starts_with(&link, "No leader for ");
@@ -206,7 +212,7 @@ fn the_verdict_and_the_log_say_that_a_run_was_truncated() {
         "workload=cron&every=1&scenario=custom&faults=crash:B:48h",
     ] {
         assert_contains(link, "cut short");
-        assert!(log_text(&linked(link).analyzed()).contains("cut short"), "{link}");
+        assert!(log_text(&run_query(link).analyzed()).contains("cut short"), "{link}");
     }
 }
 

@@ -3,9 +3,11 @@
 
 use std::fmt::Write as _;
 
-use locksim_model::{Policy, ServiceKind};
+use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Params, Scenario, SequencerCheck};
-use locksim_test_support::{Played, linked, run, seconds, with_tokens, with_values};
+use locksim_test_support::{
+    SimulatedRun, run, run_query, seconds, services_with_lock_values, services_with_tokens,
+};
 use locksim_view::diagram::Scene;
 use locksim_view::text::{actor_name, log_text};
 use serde_json::{Value, json};
@@ -13,10 +15,11 @@ use serde_json::{Value, json};
 use crate::support::Analyze as _;
 
 /// A run as a person can read it: the verdict, the log, and every event with its details.
-fn as_text(trace: &Played) -> String {
-    let mut text = format!("{}: {}\n", trace.outcome.class().word(), crate::support::said(trace));
+fn as_text(trace: &SimulatedRun) -> String {
+    let mut text =
+        format!("{}: {}\n", trace.outcome.class().keyword(), crate::support::said(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
-    text += &Scene::new(trace.resolved).spoken();
+    text += &Scene::new(trace.resolved).alt_text();
     text += &format!("\n\n{}\n", log_text(&trace.analyzed()));
     for event in &trace.events {
         let actor = actor_name(event.actor, &trace.setup);
@@ -34,8 +37,8 @@ fn as_text(trace: &Played) -> String {
 }
 
 fn assert_golden(params: Params) {
-    let (service, scenario) = (params.service.word(), params.scenario.word());
-    let name = format!("{service} {scenario} {}", params.storage.word()).replace(' ', "-");
+    let (service, scenario) = (params.service.keyword(), params.scenario.keyword());
+    let name = format!("{service} {scenario} {}", params.storage.keyword()).replace(' ', "-");
     assert_golden_named(&name, params);
 }
 
@@ -55,14 +58,14 @@ fn a_pause_in_every_service_without_a_check_matches_its_snapshot() {
 
 #[test]
 fn a_pause_with_fencing_matches_its_snapshot() {
-    for &service in with_tokens() {
-        assert_golden(Params { service, storage: Policy::Fencing, ..Params::default() });
+    for &service in services_with_tokens() {
+        assert_golden(Params { service, storage: StorageCheckKind::Fencing, ..Params::default() });
     }
 }
 
 #[test]
 fn a_clock_jump_and_a_failover_in_redis_and_redlock_match_their_snapshots() {
-    for &service in with_values() {
+    for &service in services_with_lock_values() {
         for scenario in [Scenario::ClockJump, Scenario::Failover] {
             assert_golden(Params { service, scenario, ..Params::default() });
         }
@@ -71,7 +74,7 @@ fn a_clock_jump_and_a_failover_in_redis_and_redlock_match_their_snapshots() {
 
 #[test]
 fn a_failover_of_a_service_with_a_quorum_matches_its_snapshot() {
-    for &service in with_tokens() {
+    for &service in services_with_tokens() {
         assert_golden(Params { service, scenario: Scenario::Failover, ..Params::default() });
     }
 }
@@ -85,10 +88,10 @@ fn a_partition_in_every_service_matches_its_snapshot() {
 
 #[test]
 fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
-    let (service, lockdelay) = (ServiceKind::Chubby, Some(seconds(10)));
-    let params = Params { service, lockdelay, ..Params::default() };
+    let (service, lock_delay) = (ServiceKind::Chubby, Some(seconds(10)));
+    let params = Params { service, lock_delay, ..Params::default() };
     assert_golden_named("chubby-pause-any-lockdelay-10", params);
-    let (storage, sequencer) = (Policy::Fencing, SequencerCheck::Checked);
+    let (storage, sequencer) = (StorageCheckKind::Fencing, SequencerCheck::Checked);
     let params = Params { storage, sequencer, ..params };
     assert_golden_named("chubby-pause-fencing-lockdelay-10-checked", params);
 }
@@ -107,6 +110,6 @@ fn scheduled_jobs_and_leaders_match_their_snapshots() {
         ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
         ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
     ] {
-        assert_golden_named(name, *linked(link).params());
+        assert_golden_named(name, *run_query(link).params());
     }
 }

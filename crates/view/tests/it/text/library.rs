@@ -1,7 +1,7 @@
 //! The client code and the caveats that are shown for a library.
 
-use locksim_test_support::query;
-use locksim_view::text::library::printed;
+use locksim_test_support::parse_query;
+use locksim_view::text::library::library_config;
 use locksim_view::text::limits::caveats;
 
 #[test]
@@ -15,7 +15,7 @@ fn other_numbers_get_the_same_code() {
         ("library=redisson&workload=cron", "lock.tryLock()"),
         ("library=redis-py&lease=30&renew=on", "thread_local=False"),
     ] {
-        let printed = printed(query(link).run()).expect(link);
+        let printed = library_config(parse_query(link).run()).expect(link);
         assert!(printed.is_code && printed.text.contains(line), "{link}: {}", printed.text);
     }
 }
@@ -37,10 +37,10 @@ fn a_combination_that_was_not_run_gets_its_settings_by_name() {
         ("library=etcd&workload=leader&recheck=off", "Campaign: alone"),
         ("library=shedlock&renew=on", "usingDbTime: no"),
     ] {
-        let printed = printed(query(link).run()).expect(link);
+        let printed = library_config(parse_query(link).run()).expect(link);
         let text = printed.text.replace('\u{a0}', " ");
         assert!(!printed.is_code && text.lines().any(|it| it == line), "{link}: {text}");
-        assert!(printed.origin.starts_with("We did not run"), "{link}");
+        assert!(printed.provenance.starts_with("We did not run"), "{link}");
     }
 }
 
@@ -48,6 +48,7 @@ fn a_combination_that_was_not_run_gets_its_settings_by_name() {
 fn a_transaction_rules_out_a_loss_only_with_synchronous_replication() {
     let link = "service=shedlock&storage=transaction&lag=5000";
     assert!(
-        caveats(query(link).run().setup()).any(|it| it.contains("assumes synchronous replication"))
+        caveats(parse_query(link).run().setup())
+            .any(|it| it.contains("assumes synchronous replication"))
     );
 }

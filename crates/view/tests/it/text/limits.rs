@@ -1,13 +1,13 @@
 //! The table of limits and its caveats.
 
 use locksim_model::limits::Limits;
-use locksim_test_support::linked;
-use locksim_view::text::limits::{caveats, rows};
+use locksim_test_support::run_query;
+use locksim_view::text::limits::{caveats, limit_rows};
 
 /// The limits of a link, in words.
 fn answers(link: &str) -> [String; 4] {
-    let setup = linked(link).setup;
-    rows(&Limits::of(&setup), &setup).map(|row| row.answer.replace('\u{a0}', " "))
+    let setup = run_query(link).setup;
+    limit_rows(&Limits::of(&setup), &setup).map(|row| row.answer.replace('\u{a0}', " "))
 }
 
 #[test]
@@ -61,7 +61,8 @@ fn the_limit_for_a_freeze_covers_the_renewals_of_a_minimum_hold() {
 
 #[test]
 fn the_failover_time_on_kubernetes_has_a_caveat_about_jitter() {
-    let lock = linked("workload=leader&scenario=custom&lease=15&work=2&service=kubernetes").setup;
+    let lock =
+        run_query("workload=leader&scenario=custom&lease=15&work=2&service=kubernetes").setup;
     assert!(caveats(&lock).any(|it| it.contains("leaves out the waiter’s jitter")));
 }
 

@@ -1,11 +1,13 @@
 //! The step log and the captions of a run.
 
-use locksim_analysis::moment::{FaultMoment, Meaning, Waking};
-use locksim_analysis::{Run, moments};
+use locksim_analysis::annotation::{Annotation, FaultAnnotation, ResumeState};
+use locksim_analysis::{Run, annotate};
 use locksim_model::{EventKind, ServiceKind};
 use locksim_params::Query;
-use locksim_test_support::{any_setups, custom_setups, linked, run, sample, setups, sweep};
-use locksim_view::text::{Voice, log, say};
+use locksim_test_support::{
+    any_setups, custom_setups, run, run_query, sample, sweep, update_setups,
+};
+use locksim_view::text::{NarrationStyle, describe_event, step_log};
 use proptest::prelude::*;
 
 use crate::support::{Analyze as _, said};
@@ -13,13 +15,18 @@ use crate::support::{Analyze as _, said};
 #[test]
 fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
     for (link, waking, caption) in [
-        ("pause=8", Waking::Mistaken, "A wakes up, and thinks the lock is still its own."),
-        ("pause=3", Waking::InTime, "A wakes up in time."),
+        (
+            "pause=8",
+            ResumeState::UnawareOfLoss,
+            "A wakes up, and thinks the lock is still its own.",
+        ),
+        ("pause=3", ResumeState::LeaseValid, "A wakes up in time."),
     ] {
         let run = Run::of(Query::parse(link).0.run());
-        let is_it = |meaning: &Meaning| matches!(meaning, Meaning::Fault(_, FaultMoment::Woke(it)) if *it == waking);
-        let moment = moments(&run).into_iter().find(|it| is_it(&it.meaning)).expect(link);
-        let said = [Voice::Log, Voice::Caption].map(|voice| say(&moment, voice, run.setup()));
+        let is_it = |meaning: &Annotation| matches!(meaning, Annotation::Fault(_, FaultAnnotation::Resumed(it)) if *it == waking);
+        let moment = annotate(&run).into_iter().find(|it| is_it(&it.annotation)).expect(link);
+        let said = [NarrationStyle::Log, NarrationStyle::Caption]
+            .map(|voice| describe_event(&moment, voice, run.setup()));
         assert_eq!(said, ["A wakes up and goes on.", caption].map(|it| Some(it.into())));
     }
 }
@@ -27,10 +34,10 @@ fn a_client_that_wakes_up_is_one_moment_in_two_voices() {
 #[test]
 fn the_log_has_one_line_for_each_step() {
     for run in
-        sample(any_setups()).take(sweep::inputs(200)).map(|params| Run::of(&params.resolve()))
+        sample(any_setups()).take(sweep::input_count(200)).map(|params| Run::of(&params.resolve()))
     {
-        let steps = moments(&run).into_iter().filter(|moment| moment.is_step);
-        assert!(steps.map(|it| it.event).eq(log(&run).iter().map(|line| line.event)));
+        let steps = annotate(&run).into_iter().filter(|moment| moment.is_step);
+        assert!(steps.map(|it| it.event).eq(step_log(&run).iter().map(|line| line.event_index)));
     }
 }
 
@@ -56,8 +63,9 @@ fn it_is_said_which_message_is_late_or_lost() {
             "The answer of each server to A’s request for the lock is lost on its way.",
         ),
     ] {
-        let trace = linked(&["scenario=custom&", link].concat());
-        let lines: Vec<String> = log(&trace.analyzed()).into_iter().map(|line| line.text).collect();
+        let trace = run_query(&["scenario=custom&", link].concat());
+        let lines: Vec<String> =
+            step_log(&trace.analyzed()).into_iter().map(|line| line.text).collect();
         assert!(lines.iter().any(|line| line == told), "{link}: {lines:#?}");
     }
 }
@@ -65,7 +73,7 @@ fn it_is_said_which_message_is_late_or_lost() {
 #[test]
 fn the_log_leaves_out_the_keys_of_failed_tries_in_later_attempts_too() {
     let link = "service=redlock&scenario=custom&lease=6&check=on&again=on&work=5.52&clients=3&jitter=182&seed=3791017743";
-    let lines = log(&linked(link).analyzed());
+    let lines = step_log(&run_query(link).analyzed());
     let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
     assert!(deleted <= 9 * 5, "{deleted} in nine attempts on five servers");
 }
@@ -75,18 +83,18 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 30, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_run_has_a_bounded_number_of_whole_sentences(params in prop_oneof![setups(), custom_setups(ServiceKind::ALL)]) {
+    fn every_run_has_a_bounded_number_of_whole_sentences(params in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]) {
         let trace = run(params);
-        let lines = log(&trace.analyzed());
+        let lines = step_log(&trace.analyzed());
         let faults = params.faults.len();
         // In each further attempt, every server sets a key and ends it.
-        let restarts = trace.events.iter().filter(|it| it.kind == EventKind::StartedOver).count();
+        let restarts = trace.events.iter().filter(|it| it.kind == EventKind::Retrying).count();
         let keys = 2 * restarts * usize::from(params.resolve().setup().servers());
         let most = 60 * usize::from(params.clients) + 10 * faults + keys;
         prop_assert!(lines.len() <= most, "{} lines", lines.len());
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));
-        prop_assert!(lines.is_sorted_by_key(|line| (line.at, line.event)));
+        prop_assert!(lines.is_sorted_by_key(|line| (line.at, line.event_index)));
         let verdict = said(&trace);
         for sentence in lines.iter().map(|line| &line.text).chain([&verdict]) {
             prop_assert!(sentence.ends_with('.') && !sentence.contains("  "), "{}", sentence);

@@ -1,10 +1,10 @@
 //! The description of the bounds of a search.
 
-use locksim_test_support::{bounds, query, start_search};
-use locksim_view::text::search::bounds_in_words;
+use locksim_test_support::{parse_bounds, parse_query, start_search};
+use locksim_view::text::search::describe_bounds;
 
 fn told(link: &str, text: &str) -> String {
-    bounds_in_words(&query(link).params.try_resolve().expect(link), bounds(text))
+    describe_bounds(&parse_query(link).params.try_resolve().expect(link), parse_bounds(text))
 }
 
 #[test]
@@ -101,14 +101,14 @@ fn bounds_count_only_the_faults_that_still_fit_into_the_run() {
     ] {
         let list = vec!["pause:B:0:0.1"; own].join(",");
         let link = format!("scenario=custom&storage=fencing&faults={list}");
-        let run = query(&link).params.try_resolve().expect("it is possible");
-        let wanted = bounds("late:4:delay");
+        let run = parse_query(&link).params.try_resolve().expect("it is possible");
+        let wanted = parse_bounds("late:4:delay");
         let search = start_search(&run, wanted);
         assert!(
-            bounds_in_words(&run, wanted).starts_with(words),
+            describe_bounds(&run, wanted).starts_with(words),
             "{}",
-            bounds_in_words(&run, wanted)
+            describe_bounds(&run, wanted)
         );
-        assert_eq!(bounds_in_words(&run, search.bounds()), bounds_in_words(&run, wanted));
+        assert_eq!(describe_bounds(&run, search.bounds()), describe_bounds(&run, wanted));
     }
 }

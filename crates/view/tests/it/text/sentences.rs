@@ -1,20 +1,20 @@
 //! The sentences about a run: its log and its facts.
 
 use locksim_params::Query;
-use locksim_test_support::Played;
+use locksim_test_support::SimulatedRun;
 use locksim_view::diagram::Scene;
-use locksim_view::text::{facts, log};
+use locksim_view::text::{facts, step_log};
 
 use crate::support::{Analyze as _, said};
 
-fn trace(query: &str) -> Played {
+fn trace(query: &str) -> SimulatedRun {
     let (query, notices) = Query::parse(query);
     assert_eq!(notices, []);
     locksim_test_support::run(*query.run().params())
 }
 
 fn lines(query: &str) -> Vec<String> {
-    log(&trace(query).analyzed()).into_iter().map(|line| line.text).collect()
+    step_log(&trace(query).analyzed()).into_iter().map(|line| line.text).collect()
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn the_log_says_what_a_client_does_when_its_lease_is_over() {
 #[test]
 fn the_picture_in_words_tells_what_happened_to_whom() {
     let scene = Scene::new(trace("service=redlock&scenario=clock-jump").resolved);
-    let told = scene.spoken();
+    let told = scene.alt_text();
     for part in ["A gets", "clock", "A’s data is lost"] {
         assert!(told.contains(part), "{told}");
     }
@@ -87,7 +87,7 @@ fn the_picture_in_words_tells_what_happened_to_whom() {
 #[test]
 fn the_picture_is_told_in_a_bounded_number_of_words() {
     let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
-    let told = Scene::new(trace(long).resolved).spoken();
+    let told = Scene::new(trace(long).resolved).alt_text();
     assert!(told.len() < 5_000, "{} bytes", told.len());
 }
 
@@ -193,6 +193,6 @@ fn every_reason_of_the_storage_for_a_refusal_is_told() {
 fn a_state_that_lasts_for_0_s_is_no_fact() {
     let query = "service=chubby&latency=0&scenario=custom&faults=pause:A:0:1,pause:B:work:8";
     let trace = trace(query);
-    let facts = facts(&trace, &log(&trace.analyzed()));
+    let facts = facts(&trace, &step_log(&trace.analyzed()));
     assert!(facts.iter().all(|fact| !fact.contains(" for 0 s (")), "{facts:?}");
 }

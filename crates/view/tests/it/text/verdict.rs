@@ -1,14 +1,17 @@
 //! The verdict says only what the run shows.
 
 use locksim_analysis::Run;
-use locksim_model::{Ended, Ending, Event, EventKind, OutageForm, Outcome, OutcomeClass, SpanKind};
+use locksim_model::{
+    Event, EventKind, LockEndReason, OutageMode, Outcome, OutcomeClass, RunEndReason, SpanKind,
+};
 use locksim_params::Keyword;
 use locksim_params::schema::WORK;
 use locksim_test_support::{
-    Played, any_setups, has, link, linked, overlap, run, sample, spans_of, sweep,
+    SimulatedRun, any_setups, find_overlap, has_event, query_string, run, run_query, sample,
+    spans_of, sweep,
 };
 use locksim_view::diagram::{Scene, export};
-use locksim_view::text::{log_text, sentence};
+use locksim_view::text::{log_text, run_summary};
 
 use crate::support::{Analyze as _, said};
 
@@ -57,21 +60,21 @@ fn the_verdict_says_what_went_wrong_and_why() {
 
 #[test]
 fn a_version_check_leaves_nothing_to_luck() {
-    let says = |query| Scene::new(linked(query).resolved).verdict.title;
+    let says = |query| Scene::new(run_query(query).resolved).verdict.title;
     let late = "service=redis&storage=conditional&lease=10&pause=4&work=12";
     assert_eq!(says(late), "A’s data is safe.");
     assert_eq!(says("pause=4.95"), "Nothing is lost, by luck.");
     assert_eq!(says("pause=4.95&storage=conditional"), "Nothing is lost.");
     // Both have the lock at once, and B reads only after A has saved.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let why = Scene::new(linked(both).resolved).verdict.reason;
+    let why = Scene::new(run_query(both).resolved).verdict.reason;
     assert!(why.starts_with("The check of versions protects the data. "), "{why}");
 }
 
 #[test]
 fn nothing_is_said_about_writes_where_nobody_wrote() {
     for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&obey=on"] {
-        let said = said(&linked(query));
+        let said = said(&run_query(query));
         assert!(
             said.contains(" never get") && !said.contains("save") && !said.contains("write"),
             "{said}"
@@ -123,7 +126,7 @@ fn the_verdict_blames_the_fault_that_did_it_and_not_the_first_one() {
             "A had only three of five servers",
         ),
     ] {
-        let what = said(&linked(&format!("scenario=custom&{faults}")));
+        let what = said(&run_query(&format!("scenario=custom&{faults}")));
         assert!(what.contains(part), "{faults}: {what}");
     }
 }
@@ -135,23 +138,23 @@ fn nobody_is_said_to_have_waited_for_what_did_not_happen() {
         ("clients=3&work=2&scenario=custom&faults=pause:A:work:6.3,crash:A:6.8", "had to wait"),
         ("service=redlock&scenario=custom&faults=crash:redis3:0.3:0.1", "had to wait"),
     ] {
-        let what = said(&linked(query));
+        let what = said(&run_query(query));
         assert!(!what.contains(part), "{query}: {what}");
     }
 }
 
 /// Whether the last lease of an event's client had ended by then.
-fn has_lapsed(trace: &Played, event: &Event) -> bool {
+fn has_lapsed(trace: &SimulatedRun, event: &Event) -> bool {
     let mut own =
         trace.events.iter().filter(|it| (it.actor, it.attempt) == (event.actor, event.attempt));
     own.all(|it| match it.kind {
-        EventKind::Acquired { until, .. } | EventKind::Extended { until } => until <= event.at,
+        EventKind::Acquired { until, .. } | EventKind::Renewed { until } => until <= event.at,
         _ => true,
     })
 }
 
 fn assert_says(cases: &[(&str, &str)]) {
-    let verdicts = cases.iter().map(|(link, part)| (link, part, said(&linked(link))));
+    let verdicts = cases.iter().map(|(link, part)| (link, part, said(&run_query(link))));
     let wrong: Vec<_> = verdicts.filter(|(_, part, said)| !said.contains(**part)).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -196,17 +199,17 @@ fn statements_that_were_once_false_are_true() {
         ),
         ("scenario=normal&work=300&clients=3", "Nothing is lost. All three are saved."),
     ]);
-    let checked = linked("service=redis&work=7&scenario=normal&storage=conditional");
+    let checked = run_query("service=redis&work=7&scenario=normal&storage=conditional");
     assert_eq!(checked.outcome.class(), OutcomeClass::Protected);
     // A is late, but it reads B's data first.
-    let late = linked("scenario=custom&faults=pause:A:0.03:8");
+    let late = run_query("scenario=custom&faults=pause:A:0.03:8");
     assert_eq!((late.outcome.overwritten, late.outcome.class()), (1, OutcomeClass::AtRisk));
 }
 
 #[test]
 fn a_library_that_is_cut_off_assumes_the_loss_and_does_not_hear_of_it() {
     let log = log_text(
-        &linked("service=zookeeper&work=10&scenario=custom&faults=cut:A-service:1:8").analyzed(),
+        &run_query("service=zookeeper&work=10&scenario=custom&faults=cut:A-service:1:8").analyzed(),
     );
     assert!(
         log.contains("assumes that the lock is lost") && !log.contains("library hears"),
@@ -216,7 +219,7 @@ fn a_library_that_is_cut_off_assumes_the_loss_and_does_not_hear_of_it() {
 
 #[test]
 fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
-    let trace = linked("service=zookeeper&scenario=delay&lease=40&pause=12&work=40");
+    let trace = run_query("service=zookeeper&scenario=delay&lease=40&pause=12&work=40");
     assert_eq!(trace.outcome.class(), OutcomeClass::Safe);
     assert!(
         log_text(&trace.analyzed())
@@ -226,61 +229,72 @@ fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
 
 #[test]
 fn the_sentence_does_not_take_the_work_for_the_length_of_a_fault() {
-    let run = Run::of(&linked("scenario=custom&job=works&pause=20&faults=pause:A:1:8").resolved);
-    assert!(sentence(&run).contains("A works for 20\u{a0}s and freezes for 8\u{a0}s"));
+    let run = Run::of(&run_query("scenario=custom&job=works&pause=20&faults=pause:A:1:8").resolved);
+    assert!(run_summary(&run).contains("A works for 20\u{a0}s and freezes for 8\u{a0}s"));
 }
 
 #[test]
 fn a_comma_is_a_decimal_point_unless_it_could_separate_thousands() {
-    let typed = |text| WORK.kind.parse_typed(text).map(|value| WORK.kind.print(value));
+    let typed = |text| WORK.kind.parse_user_input(text).map(|value| WORK.kind.print(value));
     assert_eq!(["2,5", "0,250"].map(typed), [Ok("2.5".into()), Ok("0.25".into())]);
     assert_eq!(typed("12,000"), Err("“12,000” is ambiguous. Write 12 or 12000.".into()));
 }
 
 #[test]
 fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
-    for params in sample(any_setups()).take(sweep::inputs(3_000)) {
+    for params in sample(any_setups()).take(sweep::input_count(3_000)) {
         let trace = run(params);
         let (said, outcome) = (said(&trace), &trace.outcome);
         let claim = |words: &str, is_true: bool| {
-            assert!(is_true || !said.contains(words), "“{words}” in {said}\n{}", link(&params))
+            assert!(
+                is_true || !said.contains(words),
+                "“{words}” in {said}\n{}",
+                query_string(&params)
+            )
         };
         claim("at once for", !outcome.work_overlap.is_zero());
-        claim("lock at once", overlap(&spans_of(&trace, SpanKind::Promise)).is_some());
-        claim("by luck", outcome.late_accepted > 0 && !outcome.is_guarded);
-        claim("protects the data", outcome.is_guarded);
+        claim("lock at once", find_overlap(&spans_of(&trace, SpanKind::LocalLease)).is_some());
+        claim("by luck", outcome.late_accepted > 0 && !outcome.is_protected);
+        claim("protects the data", outcome.is_protected);
         claim("wrote late", outcome.late_accepted > 0);
         claim("e-mail is sent", outcome.duplicates > 0);
         claim("arrives once", outcome.duplicates + outcome.missed == 0 && outcome.accepted > 1);
         claim("did not run", outcome.missed > 0);
         claim("gave up", outcome.stepdowns > 0);
-        claim("never runs again", outcome.ending == Ending::Deadlock);
-        claim("No leader works", outcome.ending == Ending::Deadlock);
-        claim("was down", has(&trace, |kind| matches!(kind, EventKind::OutageBegan { .. })));
+        claim("never runs again", outcome.ending == RunEndReason::Deadlock);
+        claim("No leader works", outcome.ending == RunEndReason::Deadlock);
+        claim("was down", has_event(&trace, |kind| matches!(kind, EventKind::OutageBegan { .. })));
         claim("stays the leader", outcome.waits.len() == 1);
         claim(
             "TCP keepalive",
-            has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Disconnected, .. })),
+            has_event(&trace, |kind| {
+                matches!(kind, EventKind::LockEnded { reason: LockEndReason::Disconnected, .. })
+            }),
         );
-        claim("lock-delay", has(&trace, |kind| matches!(kind, EventKind::HeldBack { .. })));
+        claim(
+            "lock-delay",
+            has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })),
+        );
         claim(
             "had to run out",
-            has(&trace, |kind| matches!(kind, EventKind::Ended { why: Ended::Expired, .. })),
+            has_event(&trace, |kind| {
+                matches!(kind, EventKind::LockEnded { reason: LockEndReason::Expired, .. })
+            }),
         );
         claim("never expires", params.resolve().setup().granted_lease().finite().is_none());
         assert_eq!(
             said.contains("cut short"),
-            outcome.ending == Ending::CutShort,
+            outcome.ending == RunEndReason::Truncated,
             "{}",
-            link(&params)
+            query_string(&params)
         );
         claim("storage refused", outcome.rejected > 0);
         claim("were refused", outcome.rejected > 0);
         claim(
             "refused requests",
-            has(
+            has_event(
                 &trace,
-                |kind| matches!(kind, EventKind::OutageBegan { form } if form != OutageForm::Hang),
+                |kind| matches!(kind, EventKind::OutageBegan { mode } if mode != OutageMode::Hang),
             ),
         );
         claim("took turns", outcome.accepted == u32::from(params.clients));
@@ -292,23 +306,23 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
             let did = |is: fn(EventKind) -> bool| {
                 trace.events.iter().any(|it| it.client() == Some(client) && is(it.kind))
             };
-            let saved = did(|kind| kind == EventKind::WriteAnswered { accepted: true });
+            let saved = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
             claim(&format!("{client} froze"), did(|kind| matches!(kind, EventKind::Paused { .. })));
             claim(&format!("{client}’s work hung"), did(|kind| kind == EventKind::Hung));
             claim(
                 &format!("{client} was shut down"),
-                did(|kind| matches!(kind, EventKind::Stopped { .. })),
+                did(|kind| matches!(kind, EventKind::ShutDown { .. })),
             );
             claim(&format!("{client} crashed"), did(|kind| kind == EventKind::Crashed));
             claim(
                 &format!("{client} saw that its lease was over"),
                 trace.events.iter().any(|it| {
                     it.client() == Some(client)
-                        && matches!(it.kind, EventKind::GaveUp { .. })
+                        && matches!(it.kind, EventKind::Aborted { .. })
                         && has_lapsed(&trace, it)
                 }),
             );
-            claim(&format!("{client} began again"), did(|kind| kind == EventKind::StartedOver));
+            claim(&format!("{client} began again"), did(|kind| kind == EventKind::Retrying));
             claim(&format!("{client} has to"), !saved);
             claim(&format!("{client} did not get to write"), !saved);
         }
@@ -320,12 +334,12 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
                 Outcome::of(*params.resolve().setup()).class(),
                 crate::support::verdict_of(&Run::of(&trace.resolved)),
             );
-            assert_eq!(json["outcome"]["headline"], class.word());
+            assert_eq!(json["outcome"]["headline"], class.keyword());
             assert_eq!(
                 json["verdict"],
                 serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
             );
-            assert_eq!(page.is_bad, class.is_harmful());
+            assert_eq!(page.is_failure, class.is_violation());
         }
     }
 }
@@ -333,7 +347,7 @@ fn every_claim_of_a_verdict_shows_in_the_trace_and_page_table_and_json_agree() {
 #[test]
 fn a_forced_unlock_after_a_crash_is_not_told_as_two_holders() {
     let link = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
-    assert!(said(&linked(link)).starts_with("Nothing is lost."));
+    assert!(said(&run_query(link)).starts_with("Nothing is lost."));
 }
 
 #[test]

@@ -2,15 +2,15 @@
 
 use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::schema::{LEASE, RENEW, WORK};
-use locksim_params::{KEYS, Key, Keyword, Kind, Params, Query, Resolved, Value};
-use locksim_test_support::{linked, millis};
-use locksim_view::text::settings::statement;
-use locksim_view::text::{about, exact, log_text, seconds, sentence};
+use locksim_params::{KEYS, Key, Keyword, Params, Query, Resolved, Value, ValueKind};
+use locksim_test_support::{millis, run_query};
+use locksim_view::text::settings::describe_setting;
+use locksim_view::text::{format_approx, format_duration, format_exact, log_text, run_summary};
 
 use crate::support::{Analyze as _, said};
 
 fn told(link: &str) -> String {
-    sentence(&linked(link).analyzed()).replace('\u{a0}', " ")
+    run_summary(&run_query(link).analyzed()).replace('\u{a0}', " ")
 }
 
 #[test]
@@ -36,15 +36,15 @@ fn a_length_has_one_form_in_sentences_steps_and_fields_and_a_field_reads_it() {
         (5_400_000, "1 h 30 min"),
     ] {
         let (length, kind) = (millis(length), &LEASE.kind);
-        let field = kind.shown(Value::Length(length));
+        let field = kind.display_text(Value::Duration(length));
         let forms = [
-            exact(length),
-            seconds(length),
-            about(length),
-            field.clone() + kind.unit(Value::Length(length)),
+            format_exact(length),
+            format_duration(length),
+            format_approx(length),
+            field.clone() + kind.unit_suffix(Value::Duration(length)),
         ];
         assert_eq!(forms.map(|it| it.replace('\u{a0}', " ")), [words; 4]);
-        assert_eq!(kind.parse_typed(&field), Ok(Value::Length(length)));
+        assert_eq!(kind.parse_user_input(&field), Ok(Value::Duration(length)));
     }
 }
 
@@ -66,15 +66,16 @@ fn run_with(key: &Key, value: Value) -> Resolved {
 fn each_changed_option_is_a_sentence_of_its_own() {
     let query = Query::parse("renew=on&work=2").0;
     assert_eq!(
-        [&RENEW, &WORK].map(|key| statement(key, query.run())),
+        [&RENEW, &WORK].map(|key| describe_setting(key, query.run())),
         ["Holders renew their lease", "The work takes 2 s"]
     );
     for key in KEYS.iter().filter(|key| key.has_control()) {
-        let Kind::Choice(words) = key.kind else { continue };
-        let others = words.iter().map(|word| Value::Word(word)).filter(|it| *it != key.default());
+        let ValueKind::Choice(words) = key.kind else { continue };
+        let others =
+            words.iter().map(|word| Value::Keyword(word)).filter(|it| *it != key.default_value());
         let mut said: Vec<String> = Vec::new();
         for value in others {
-            let statement = statement(key, &run_with(key, value));
+            let statement = describe_setting(key, &run_with(key, value));
             assert!(!said.contains(&statement), "{}: {statement}", key.name);
             said.push(statement);
         }
@@ -84,16 +85,16 @@ fn each_changed_option_is_a_sentence_of_its_own() {
 #[test]
 fn a_verdict_without_news_still_says_what_happened() {
     assert!(
-        said(&linked("workload=leader&scenario=normal"))
+        said(&run_query("workload=leader&scenario=normal"))
             .starts_with("A stays the leader. Nothing stopped its work")
     );
 }
 
 #[test]
 fn the_columns_of_the_steps_are_straight_with_any_name() {
-    for service in ServiceKind::WORDS {
-        let run = linked(&format!("service={service}")).analyzed();
-        let (text, steps) = (log_text(&run), locksim_view::text::log(&run));
+    for service in ServiceKind::KEYWORDS {
+        let run = run_query(&format!("service={service}")).analyzed();
+        let (text, steps) = (log_text(&run), locksim_view::text::step_log(&run));
         let starts: Vec<usize> =
             text.lines().zip(&steps).map(|(line, it)| line.len() - it.text.len()).collect();
         assert!(starts.iter().all(|start| *start == starts[0]), "{text}");

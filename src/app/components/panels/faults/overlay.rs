@@ -2,12 +2,12 @@
 
 use leptos::portal::Portal;
 use leptos::prelude::*;
-use locksim_analysis::editor::{Sentence, Word, pressed};
+use locksim_analysis::editor::{FaultEdit, FaultFields, fault_for_click};
 use locksim_model::{Duration, Extent, Node, ServerId, Time};
 use locksim_params::{ranges, schema};
-use locksim_view::diagram::{Lane, Picture, nearest, slide};
-use locksim_view::text::editor::{press_hint, victim_name, what_happens};
-use locksim_view::text::seconds;
+use locksim_view::diagram::{Diagram, Lane, snap_to_step, step_by_key};
+use locksim_view::text::editor::{click_hint, fault_option_labels, target_name};
+use locksim_view::text::format_duration;
 
 use super::Editor;
 use crate::app::browser;
@@ -34,7 +34,7 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
         let clients = clients.into_iter().map(Node::Client);
         clients.chain([Node::Server(ServerId::FIRST)]).collect::<Vec<Node>>()
     });
-    let stage = browser::stage()?;
+    let stage = browser::timeline_container()?;
     let ends = move || (0..count.get()).flat_map(|index| [(index, false), (index, true)]);
     Some(view! {
         <Portal mount=stage>
@@ -69,19 +69,19 @@ fn lane(timeline: TimelineState, who: Node) -> Option<Lane> {
 /// Returns the pointer's distance from the left edge of the diagram, in pixels.
 fn pointer_x(event: &web_sys::MouseEvent) -> f64 {
     f64::from(event.client_x())
-        - browser::stage().map_or(0.0, |stage| stage.get_bounding_client_rect().left())
+        - browser::timeline_container().map_or(0.0, |stage| stage.get_bounding_client_rect().left())
 }
 
 /// Returns the time at an x position, rounded to [`STEP`].
 fn time_at(timeline: TimelineState, x: f64) -> Time {
-    let at = timeline.axis_untracked().time(x - timeline.frame_untracked().diagram.left);
+    let at = timeline.axis_untracked().time(x - timeline.frame_untracked().diagram.axis_left);
     Time::ZERO + round_to_step(at.since(Time::ZERO))
 }
 
 /// Returns the x position of a time, clamped to the right edge so that it can be dragged back.
-fn x(diagram: &Picture, at: Time) -> f64 {
+fn x_at(diagram: &Diagram, at: Time) -> f64 {
     let axis = &diagram.axis;
-    diagram.left + axis.x(at.min(axis.end())).min(axis.width())
+    diagram.axis_left + axis.x(at.min(axis.end())).min(axis.width())
 }
 
 /// A drag of a fault or one of its edges, recorded as a single history entry.
@@ -132,7 +132,7 @@ impl FaultDrag {
         let grown = pointer.and_then(|x| {
             self.timeline
                 .axis_untracked()
-                .grown_for(x - self.timeline.frame_untracked().diagram.left)
+                .extended_for_drag(x - self.timeline.frame_untracked().diagram.axis_left)
         });
         self.is_growing.try_set_value(grown.is_some());
         if let Some((x, axis)) = pointer.zip(grown) {
@@ -149,7 +149,7 @@ impl FaultDrag {
 }
 
 fn round_to_step(time: Duration) -> Duration {
-    nearest(time, STEP, &ranges::FAULT)
+    snap_to_step(time, STEP, &ranges::FAULT)
 }
 
 /// A lane that adds a fault at the clicked time. Keyboard users have the button in the panel.
@@ -163,16 +163,16 @@ fn LaneTarget(
     let Editor { times, .. } = editor;
     let style = move || {
         let (frame, lane) = (timeline.frame(), lane(timeline, who));
-        let (left, width) = (frame.diagram.left, frame.diagram.axis.width());
+        let (left, width) = (frame.diagram.axis_left, frame.diagram.axis.width());
         let Lane { top, height } = lane.unwrap_or(Lane { top: 0.0, height: 0.0 });
         format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px")
     };
-    let added = move |at| times.with_untracked(|times| pressed(times, who, at));
+    let added = move |at| times.with_untracked(|times| fault_for_click(times, who, at));
     let on_move = move |event: web_sys::PointerEvent| {
         let x = pointer_x(&event);
         let at = time_at(timeline, x);
         let text = added(at)
-            .map(|fault| times.with_untracked(|it| press_hint(&fault, at, it.run().setup())));
+            .map(|fault| times.with_untracked(|it| click_hint(&fault, at, it.run().setup())));
         let top = untrack(|| lane(timeline, who)).map_or(0.0, |lane| lane.top);
         let half = text.as_ref().map_or(0.0, |text| text.len() as f64 * 4.0 + 9.0);
         let x = x.min(untrack(|| timeline.width()) - half).max(half);
@@ -202,20 +202,21 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     let fault = Memo::new(move |_| editor.sentence(index));
     let style = move || {
         let (fault, frame) = (fault.get()?, timeline.frame());
-        let (left, right) = (x(&frame.diagram, fault.at?), x(&frame.diagram, fault.end()?));
-        let (width, Lane { top, height }) = (right - left, lane(timeline, fault.who)?);
+        let (left, right) =
+            (x_at(&frame.diagram, fault.start?), x_at(&frame.diagram, fault.end()?));
+        let (width, Lane { top, height }) = (right - left, lane(timeline, fault.target)?);
         Some(format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px"))
     };
     // `offset` is the time from the start of the fault to the point where it was grabbed.
     let (gesture, offset) = (FaultDrag::new(), StoredValue::new(Duration::ZERO));
     let on_down = move |event: web_sys::PointerEvent| {
-        let from = fault.get_untracked().and_then(|fault| fault.at).unwrap_or_default();
+        let from = fault.get_untracked().and_then(|fault| fault.start).unwrap_or_default();
         gesture.begin(&event);
         offset.set_value(time_at(timeline, pointer_x(&event)).since(from));
     };
     let apply = move |at: Time| {
         let to = Time::ZERO + at.since(Time::ZERO + offset.get_value());
-        editor.edit(Change::Adjustment(schema::FAULTS.name), index, Word::At(to));
+        editor.edit(Change::Adjustment(schema::FAULTS.name), index, FaultEdit::Start(to));
     };
     let on_move = move |event| gesture.update(&event, apply);
     let on_up = move |_: web_sys::PointerEvent| gesture.end();
@@ -240,42 +241,47 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
     let fault = Memo::new(move |_| editor.sentence(index));
     let at = move || {
         let fault = fault.get()?;
-        if is_end { fault.end() } else { fault.at }
+        if is_end { fault.end() } else { fault.start }
     };
     let style = move || {
-        let left = x(&timeline.frame().diagram, at()?);
-        let Lane { top, height } = lane(timeline, fault.get()?.who)?;
+        let left = x_at(&timeline.frame().diagram, at()?);
+        let Lane { top, height } = lane(timeline, fault.get()?.target)?;
         Some(format!("left: {left}px; top: {top}px; height: {height}px"))
     };
     let label = move || {
-        let Some(Sentence { who, what, .. }) = fault.get() else {
+        let Some(FaultFields { target, kind_index, .. }) = fault.get() else {
             return String::new();
         };
         times.with(|times| {
-            let what = what_happens(who, times).into_iter().nth(what).unwrap_or_default();
+            let what =
+                fault_option_labels(target, times).into_iter().nth(kind_index).unwrap_or_default();
             let end = if is_end { "How long" } else { "When" };
-            format!("{end}: {} {what}", victim_name(who, times.run().setup()))
+            format!("{end}: {} {what}", target_name(target, times.run().setup()))
         })
     };
     let value = move || match fault.get() {
-        Some(Sentence { extent: Extent::For(duration), .. }) if is_end => duration,
-        Some(Sentence { at: Some(at), .. }) => at.since(Time::ZERO),
+        Some(FaultFields { extent: Extent::For(duration), .. }) if is_end => duration,
+        Some(FaultFields { start: Some(at), .. }) => at.since(Time::ZERO),
         Some(_) | None => Duration::ZERO,
     };
     let set = move |to: Duration| {
-        let word = if is_end { Word::Length(to.max(STEP)) } else { Word::At(Time::ZERO + to) };
+        let word = if is_end {
+            FaultEdit::Amount(to.max(STEP))
+        } else {
+            FaultEdit::Start(Time::ZERO + to)
+        };
         if to != untrack(value) {
             editor.edit(Change::Adjustment(schema::FAULTS.name), index, word);
         }
     };
     let gesture = FaultDrag::new();
     let apply = move |to: Time| {
-        let from = fault.get_untracked().and_then(|fault| fault.at).filter(|_| is_end);
+        let from = fault.get_untracked().and_then(|fault| fault.start).filter(|_| is_end);
         set(to.since(from.unwrap_or(Time::ZERO)));
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         let steps = [STEP, STEP * 10];
-        if let Some(to) = slide(&event.key(), untrack(value), steps, &ranges::FAULT) {
+        if let Some(to) = step_by_key(&event.key(), untrack(value), steps, &ranges::FAULT) {
             event.prevent_default();
             event.stop_propagation();
             set(to);
@@ -290,7 +296,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             aria-valuemin="0"
             aria-valuemax=max.to_string()
             aria-valuenow=move || value().to_string()
-            aria-valuetext=move || seconds(value())
+            aria-valuetext=move || format_duration(value())
             hidden=move || at().is_none()
             style=style
             on:pointerdown=move |event| gesture.begin(&event)

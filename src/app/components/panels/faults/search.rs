@@ -5,9 +5,9 @@ use std::time::Duration;
 use leptos::prelude::*;
 use locksim_model::search::{self, Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
-use locksim_params::{Ask, Inquiry, Keyword, Resolved};
+use locksim_params::{AnalysisKind, AnalysisRequest, Keyword, Resolved};
 use locksim_view::text::search::{
-    SearchSummary, answer_word, bounds_in_short, bounds_in_words, runs,
+    SearchSummary, answer_label, describe_bounds, format_run_count, summarize_bounds,
 };
 use locksim_view::text::{fault_names, property_clause};
 
@@ -40,7 +40,7 @@ pub fn Search() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
     let run = Memo::new(move |_| url.run());
     let defaults =
-        Memo::new(move |_| Bounds::new(Property::worst(run.get().setup().workload.kind())));
+        Memo::new(move |_| Bounds::new(Property::worst_for(run.get().setup().workload.kind())));
     let bounds = RwSignal::new(defaults.get_untracked());
     Effect::watch(move || defaults.get(), move |defaults, _, _| bounds.set(*defaults), false);
 
@@ -58,7 +58,7 @@ pub fn Search() -> impl IntoView {
         if job.read_value().as_ref().is_none_or(|job| job.input != input) {
             job.set_value(Some(Job {
                 input,
-                search: search::Search::within(input.0.search_space(input.1)),
+                search: search::Search::from_space(input.0.search_space(input.1)),
             }));
             progress.set(0.0);
         }
@@ -68,9 +68,11 @@ pub fn Search() -> impl IntoView {
 
     // The query can request a search.
     let error = RwSignal::new(None);
-    if let Some(ask) = url.query_untracked().view.ask.filter(|it| it.inquiry == Inquiry::Search) {
-        match ask.read() {
-            Ok(_) if ask.details().is_empty() => {}
+    if let Some(ask) =
+        url.query_untracked().view.analysis.filter(|it| it.kind == AnalysisKind::Search)
+    {
+        match ask.parse_options() {
+            Ok(_) if ask.options_text().is_empty() => {}
             Ok(asked) => bounds.set(asked),
             Err(why) => error.set(Some(why)),
         }
@@ -81,7 +83,9 @@ pub fn Search() -> impl IntoView {
             return status.set(Status::Stopped);
         }
         error.set(None);
-        url.update_view(|view| view.ask = Ask::about(&bounds.get_untracked()));
+        url.update_view(|view| {
+            view.analysis = AnalysisRequest::from_options(&bounds.get_untracked())
+        });
         start();
     };
     view! {
@@ -89,13 +93,13 @@ pub fn Search() -> impl IntoView {
         <p class="row">
             <button class="btn" on:click=on_click>{move || if is_running() { "Stop" } else { "Find a fault that breaks this" }}</button>
             <Show when=is_running><progress max="1" prop:value=progress aria-label="How much of it is searched"></progress></Show>
-            <span class="small">{move || bounds_in_short(&run.get().search_space(bounds.get()))}</span>
+            <span class="small">{move || summarize_bounds(&run.get().search_space(bounds.get()))}</span>
         </p>
-        <div role="status">{move || result(url, navigator, job, status.get())}</div>
+        <div role="status">{move || result_view(url, navigator, job, status.get())}</div>
         <details>
             <summary>"What is searched"</summary>
             <BoundsForm bounds />
-            <p class="small">{move || bounds_in_words(&run.get(), bounds.get())}</p>
+            <p class="small">{move || describe_bounds(&run.get(), bounds.get())}</p>
         </details>
     }
 }
@@ -107,7 +111,8 @@ fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
         job,
         |job, steps| job.write_value().as_mut().is_some_and(|job| job.search.advance(steps)),
         move |job, is_done| {
-            progress.set(job.read_value().as_ref().map_or(0.0, |job| job.search.progress().part));
+            progress
+                .set(job.read_value().as_ref().map_or(0.0, |job| job.search.progress().fraction));
             if is_done {
                 status.set(Status::Done);
             }
@@ -120,8 +125,8 @@ fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
 fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     let url = use_url();
     let set_property = move |word: String| {
-        if let Some(property) = Property::from_word(&word) {
-            bounds.update(|bounds| *bounds = bounds.looking_for(property));
+        if let Some(property) = Property::from_keyword(&word) {
+            bounds.update(|bounds| *bounds = bounds.with_property(property));
         }
     };
     let set_max_faults = move |text: String| {
@@ -132,7 +137,7 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     let violations = Property::SEARCHABLE.iter().map(|&one| {
         let is_chosen = move || bounds.get().property == one;
         let is_idle = move || !one.applies_to(url.run().setup().workload.kind()) && !is_chosen();
-        view! { <option value=one.word() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
+        view! { <option value=one.keyword() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
     });
     let numbers = (0..=Bounds::MAX_FAULTS).map(|number| {
         let is_chosen = move || bounds.get().max_faults == number;
@@ -143,7 +148,7 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
         };
         view! { <option value=number.to_string() selected=is_chosen>{words}</option> }
     });
-    let possible = Memo::new(move |_| FaultKinds::possible(url.run().setup()));
+    let possible = Memo::new(move |_| FaultKinds::applicable_to(url.run().setup()));
     let tick = move |kind: FaultKind| {
         let is_in = move || bounds.get().kinds.contains(kind);
         let tick =
@@ -175,7 +180,7 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
 }
 
 /// Renders the result, as long as the current run is its input or its counterexample.
-fn result(
+fn result_view(
     url: UrlState,
     navigator: Navigator,
     job: LastJob,
@@ -193,12 +198,12 @@ fn result(
         return None;
     }
     let stopped = (status == Status::Stopped)
-        .then(|| format!("Stopped after {}. This is not final. ", runs(result.runs)));
+        .then(|| format!("Stopped after {}. This is not final. ", format_run_count(result.runs)));
     let show = found.filter(|found| *found != shown).map(|found| {
         let on_click = move |_| navigator.edit(Change::Step, |params| *params = *found.params());
         view! { " " <button class="txt line" on:click=on_click>"Show this run"</button> }
     });
     Some(
-        view! { <p>{stopped} <b>{answer_word(summary.answer)}</b> ": " {summary.words} {show}</p> },
+        view! { <p>{stopped} <b>{answer_label(summary.answer)}</b> ": " {summary.description} {show}</p> },
     )
 }

@@ -2,9 +2,10 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_params::{Keyword, ResolvedQuery, Subject, ThemeChoice};
+use locksim_params::{Keyword, QuizSubject, ResolvedQuery, ThemeChoice};
 use locksim_view::diagram::embed::{
-    Choices, Freedom, Host, address, file, height, single_file, site, snippet,
+    EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, site_url, snippet,
+    support_file,
 };
 use locksim_view::diagram::export::file_name;
 use wasm_bindgen::JsCast as _;
@@ -22,10 +23,10 @@ const THEMES: [(ThemeChoice, &str); 3] =
     [(ThemeChoice::Auto, "automatic"), (ThemeChoice::Light, "light"), (ThemeChoice::Dark, "dark")];
 
 /// The quiz questions of a figure, with their labels.
-const QUESTIONS: [(Option<Subject>, &str); 3] = [
+const QUESTIONS: [(Option<QuizSubject>, &str); 3] = [
     (None, "nothing"),
-    (Some(Subject::Stored), "what will be stored"),
-    (Some(Subject::Holder), "who has the lock"),
+    (Some(QuizSubject::Stored), "what will be stored"),
+    (Some(QuizSubject::Holder), "who has the lock"),
 ];
 
 /// The snippet for the current run, with a preview while the section is expanded.
@@ -36,7 +37,7 @@ pub fn Embed(
     is_changing: Signal<bool>,
     status: RwSignal<String>,
 ) -> impl IntoView {
-    let choices = RwSignal::new(Choices::new(Host::Html));
+    let choices = RwSignal::new(EmbedOptions::new(Host::Html));
     let is_open = RwSignal::new(false);
     // A snippet simulates its run to determine its height, so it is not updated while hidden or on
     // every frame.
@@ -46,7 +47,7 @@ pub fn Embed(
     });
     let text = move || {
         if is_open.get() {
-            snippet(&own_site(), &debounced.get(), &choices.get())
+            snippet(&current_site_url(), &debounced.get(), &choices.get())
         } else {
             String::new()
         }
@@ -54,15 +55,15 @@ pub fn Embed(
     // Changing an iframe's URL would add a history entry, so each URL gets a new iframe.
     let preview = move || {
         let query = choices.get().query(&debounced.get());
-        is_open.get().then(|| (address("", &query), height(&query)))
+        is_open.get().then(|| (figure_url("", &query), figure_height(&query)))
     };
-    let support_file = move || file(&own_site(), &choices.get());
+    let support_file = move || support_file(&current_site_url(), &choices.get());
     view! {
         <details class="embedding" on:toggle=move |_| is_open.update(|open| *open = !*open)>
             <summary>"Put it into your own page"</summary>
             <div class="opts">
-                <OptionSelect choices label="For " names=Host::WORDS.into() set=|it, index| it.host = Host::ALL[index] />
-                <OptionSelect choices label="Readers can change " names=names(&Freedom::ALL) set=|it, index| it.freedom = Freedom::ALL[index].0 />
+                <OptionSelect choices label="For " names=Host::KEYWORDS.into() set=|it, index| it.host = Host::ALL[index] />
+                <OptionSelect choices label="Readers can change " names=names(&EditScope::ALL) set=|it, index| it.editable = EditScope::ALL[index].0 />
                 <OptionSelect choices label="It asks readers " names=names(&QUESTIONS) set=|it, index| it.question = QUESTIONS[index].0 />
                 <OptionSelect choices label="Colours " names=names(&THEMES) set=|it, index| it.theme = THEMES[index].0 />
                 {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
@@ -99,7 +100,7 @@ pub fn Embed(
 #[component]
 fn SingleFile(
     shown: Signal<ResolvedQuery>,
-    choices: RwSignal<Choices>,
+    choices: RwSignal<EmbedOptions>,
     status: RwSignal<String>,
 ) -> impl IntoView {
     let save = move |_| {
@@ -107,7 +108,7 @@ fn SingleFile(
         status.set("Loading the program …".into());
         spawn_local(async move {
             let file = (fetch_text("v1/single.html").await)
-                .and_then(|blank| single_file(&blank, &own_site(), &run, &choices))
+                .and_then(|blank| single_file(&blank, &current_site_url(), &run, &choices))
                 .ok_or("v1/single.html could not be loaded from this site. Try again.")
                 .and_then(|html| blob(html.as_bytes(), "text/html"));
             status.set(
@@ -131,8 +132,8 @@ async fn fetch_text(address: &str) -> Option<String> {
         .as_string()
 }
 
-fn own_site() -> String {
-    site(&browser::url()).into()
+fn current_site_url() -> String {
+    site_url(&browser::url()).into()
 }
 
 fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {
@@ -142,10 +143,10 @@ fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {
 /// A `<select>` that passes the selected index to `set`. The first option is the default.
 #[component]
 fn OptionSelect(
-    choices: RwSignal<Choices>,
+    choices: RwSignal<EmbedOptions>,
     label: &'static str,
     names: Vec<&'static str>,
-    set: fn(&mut Choices, usize),
+    set: fn(&mut EmbedOptions, usize),
 ) -> impl IntoView {
     let pick = move |index: i32| choices.update(|choices| set(choices, index.max(0) as usize));
     let option = |name: &'static str| view! { <option>{name}</option> };

@@ -4,10 +4,10 @@ use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_view::diagram::export::{Gif, file_name};
-use locksim_view::diagram::{Scene, frames};
+use locksim_view::diagram::{Scene, animation_frames};
 use web_sys::Blob;
 
-use crate::app::browser::download::{FAILED, blob, download, rasterize};
+use crate::app::browser::download::{EXPORT_FAILED_TEXT, blob, download, rasterize};
 use crate::app::context::{use_run, use_url};
 
 /// The export button and its status.
@@ -34,13 +34,14 @@ pub fn GifExport() -> impl IntoView {
 }
 
 async fn encode(scene: &Scene) -> Result<Blob, &'static str> {
-    let frames = frames(scene);
-    let (first, _) = frames.first().ok_or(FAILED)?;
-    let mut gif = Gif::new(first.width as u16, first.height as u16).map_err(|_| FAILED)?;
+    let frames = animation_frames(scene);
+    let (first, _) = frames.first().ok_or(EXPORT_FAILED_TEXT)?;
+    let mut gif =
+        Gif::new(first.width as u16, first.height as u16).map_err(|_| EXPORT_FAILED_TEXT)?;
     for (frame, milliseconds) in &frames {
         // Yield, so that the page can handle input between frames.
         TimeoutFuture::new(0).await;
-        gif.add(&rasterize(frame, 1.0)?.1, *milliseconds).map_err(|_| FAILED)?;
+        gif.add_frame(&rasterize(frame, 1.0)?.1, *milliseconds).map_err(|_| EXPORT_FAILED_TEXT)?;
     }
-    blob(&gif.finish().map_err(|_| FAILED)?, "image/gif")
+    blob(&gif.finish().map_err(|_| EXPORT_FAILED_TEXT)?, "image/gif")
 }

@@ -1,0 +1,197 @@
+//! A lock of Redis: a key with a time to live on one server, or on a majority of several, as the
+//! documentation of Redis describes both.
+
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use futures::future::join_all;
+use redis::aio::MultiplexedConnection;
+use redis::{Cmd, Value};
+use tokio::time::{sleep, timeout};
+
+use super::AcquireOutcome;
+use super::lease_state::{LeaseState, emit_event};
+use crate::protocol::{ClientConfig, ClientEventKind, Grant};
+use crate::time::{Timestamp, sleep_until};
+
+/// Deletes a key if it still has this value.
+const RELEASE_SCRIPT: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
+                       return redis.call('del', KEYS[1]) else return 0 end";
+
+/// Gives a key more time if it still has this value.
+const EXTEND_SCRIPT: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
+                      return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end";
+
+/// How long it may take to connect to a server.
+const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// The protocol of one client.
+pub struct RedisLock {
+    servers: Vec<Server>,
+    config: ClientConfig,
+    lease_state: Arc<LeaseState>,
+}
+
+/// One server, and the connection to it if there is one.
+struct Server {
+    address: SocketAddr,
+    connection: Mutex<Option<MultiplexedConnection>>,
+}
+
+impl Server {
+    /// Waits at most `patience` for the answer. Connecting has a limit of its own: its round trips
+    /// would use up Redlock's 50 ms, and a server that has just restarted would count as silent.
+    async fn request(&self, command: &Cmd, patience: Duration) -> Result<Value> {
+        let open = self.connection.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        if let Some(mut connection) = open {
+            match timeout(patience, command.query_async(&mut connection)).await? {
+                // The server has dropped the connection since it was last used.
+                Err(error) if error.is_unrecoverable_error() => self.set_connection(None),
+                answer => return Ok(answer?),
+            }
+        }
+        let client = redis::Client::open(format!("redis://{}", self.address))?;
+        let mut connection =
+            timeout(CONNECT_TIMEOUT, client.get_multiplexed_async_connection()).await??;
+        self.set_connection(Some(connection.clone()));
+        Ok(timeout(patience, command.query_async(&mut connection)).await??)
+    }
+
+    fn set_connection(&self, connection: Option<MultiplexedConnection>) {
+        *self.connection.lock().unwrap_or_else(PoisonError::into_inner) = connection;
+    }
+}
+
+/// The answers to a question that went to all servers.
+struct BroadcastResult {
+    sent_at: Timestamp,
+    succeeded: usize,
+    replied: usize,
+}
+
+impl RedisLock {
+    /// Connects a client to all servers.
+    pub async fn connect(config: &ClientConfig, lease_state: Arc<LeaseState>) -> Result<RedisLock> {
+        let server = |&address| Server { address, connection: Mutex::default() };
+        let servers: Vec<Server> = config.servers.iter().map(server).collect();
+        for server in &servers {
+            server
+                .request(&redis::cmd("PING"), CONNECT_TIMEOUT)
+                .await
+                .context("Redis does not answer")?;
+        }
+        Ok(RedisLock { servers, config: config.clone(), lease_state })
+    }
+
+    fn majority(&self) -> usize {
+        self.servers.len() / 2 + 1
+    }
+
+    /// Asks all servers at once, and waits at most `patience` for each answer.
+    async fn broadcast(&self, command: &Cmd, patience: Duration) -> BroadcastResult {
+        let sent_at = Timestamp::now();
+        let asked = self.servers.iter().map(|server| server.request(command, patience));
+        let answers = join_all(asked).await;
+        let replied = answers.iter().filter(|answer| answer.is_ok()).count();
+        let agreed =
+            answers.iter().filter(|answer| matches!(answer, Ok(Value::Okay | Value::Int(1))));
+        BroadcastResult { sent_at, succeeded: agreed.count(), replied }
+    }
+
+    /// How long a round takes at the most: a single server is asked again when it does not answer.
+    fn request_timeout(&self) -> Duration {
+        if self.servers.len() == 1 {
+            self.config.request_timeout
+        } else {
+            self.config.server_timeout
+        }
+    }
+
+    /// Until when a lock lasts that was asked for at `sent`.
+    fn local_deadline(&self, sent: Timestamp) -> Timestamp {
+        sent.after(self.config.lease.saturating_sub(self.config.drift_allowance))
+    }
+
+    /// Asks for the lock until a majority of the servers give it.
+    pub async fn acquire(&mut self) -> Result<AcquireOutcome> {
+        let mut set = redis::cmd("SET");
+        set.arg(&self.config.lock).arg(&self.config.value).arg("NX");
+        set.arg("PX").arg(self.config.lease.as_millis() as u64);
+        loop {
+            let round = self.broadcast(&set, self.request_timeout()).await;
+            let until = self.local_deadline(round.sent_at);
+            if round.succeeded >= self.majority() && Timestamp::now() < until {
+                self.lease_state.extend(until);
+                return Ok(AcquireOutcome::Acquired(Grant {
+                    lease: self.config.lease,
+                    token: None,
+                }));
+            }
+            // A server that did not answer may have stored the key all the same, and one that said
+            // yes has stored it, even if too late.
+            let unsure = round.replied < self.servers.len() || round.succeeded > 0;
+            let quarter = self.config.retry_delay.as_micros() as u64 / 4;
+            let retry_in =
+                self.config.retry_delay + Duration::from_micros(fastrand::u64(0..=quarter));
+            let (granted, replied) = (round.succeeded as u8, round.replied as u8);
+            emit_event(ClientEventKind::Denied { granted, replied, retry_in });
+            let retry_at = Timestamp::now().after(retry_in);
+            if self.servers.len() > 1 || unsure {
+                self.broadcast(&self.release_command(), self.request_timeout()).await;
+            }
+            sleep_until(retry_at).await;
+            emit_event(ClientEventKind::Requested);
+        }
+    }
+
+    /// Extends the lock at every third of the lease, for as long as it is there.
+    pub async fn keep_alive(&self) -> Result<()> {
+        let mut extend = redis::cmd("EVAL");
+        extend.arg(EXTEND_SCRIPT).arg(1).arg(&self.config.lock).arg(&self.config.value);
+        extend.arg(self.config.lease.as_millis() as u64);
+        let mut next = Timestamp::now().after(self.config.lease / 3);
+        loop {
+            sleep_until(next).await;
+            let round = self.broadcast(&extend, self.request_timeout()).await;
+            let until = self.local_deadline(round.sent_at);
+            if round.succeeded >= self.majority() && Timestamp::now() < until {
+                self.lease_state.extend(until);
+                next = round.sent_at.after(self.config.lease / 3);
+            } else if round.replied == self.servers.len() && round.succeeded < self.majority() {
+                self.lease_state.mark_lost();
+                return Ok(());
+            } else {
+                next = round.sent_at.after(self.config.request_timeout);
+            }
+        }
+    }
+
+    fn release_command(&self) -> Cmd {
+        if self.config.naive_release {
+            let mut delete = redis::cmd("DEL");
+            delete.arg(&self.config.lock);
+            return delete;
+        }
+        let mut delete = redis::cmd("EVAL");
+        delete.arg(RELEASE_SCRIPT).arg(1).arg(&self.config.lock).arg(&self.config.value);
+        delete
+    }
+
+    /// Deletes the keys. A single server is asked again until it has answered; of several, those
+    /// that do not answer keep the key until it ends by itself.
+    pub async fn release(&mut self) -> Result<()> {
+        let deletion = self.release_command();
+        loop {
+            let round = self.broadcast(&deletion, self.request_timeout()).await;
+            if round.replied == self.servers.len() || self.servers.len() > 1 {
+                return Ok(());
+            }
+            sleep(
+                self.config.request_timeout.saturating_sub(Timestamp::now().since(round.sent_at)),
+            )
+            .await;
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! Lengths of time as links write them.
+
+use locksim_model::Duration;
+
+pub const MICROS_PER_SECOND: u64 = 1_000_000;
+
+pub const MICROS_PER_MILLI: u64 = 1_000;
+
+/// Reads a length of time: `90`, `500ms`, `5m`, `1h30m`, `1d`. The page's own `20 min 1 s` is read too.
+pub fn parse_duration(text: &str) -> Option<Duration> {
+    parse_decimal(text, MICROS_PER_SECOND)
+        .or_else(|| parse_units(text, u64::MAX))
+        .map(Duration::from_micros)
+}
+
+/// Reads numbers with ever smaller units, all below `above`. Both that and the sum are microseconds.
+fn parse_units(text: &str, above: u64) -> Option<u64> {
+    let is_letter = |it: char| it.is_ascii_alphabetic();
+    let (number, rest) = text.split_at(text.find(is_letter)?);
+    let (name, rest) = rest.split_at(rest.find(|it| !is_letter(it)).unwrap_or(rest.len()));
+    let (unit, factor) = match name {
+        "ms" => (MICROS_PER_MILLI, 1),
+        "s" => (MICROS_PER_SECOND, 1),
+        "m" | "min" => (MICROS_PER_SECOND, 60),
+        "h" => (MICROS_PER_SECOND, 3_600),
+        "d" => (MICROS_PER_SECOND, 86_400),
+        _ => return None,
+    };
+    let size = Some(unit * factor).filter(|size| *size < above)?;
+    let smaller = if rest.is_empty() { 0 } else { parse_units(rest.trim_start(), size)? };
+    parse_decimal(number.trim_end(), unit)?.checked_mul(factor)?.checked_add(smaller)
+}
+
+/// From this length on, people read minutes and hours.
+pub const MINUTES_THRESHOLD: Duration = Duration::from_secs(120);
+
+/// Writes a length for people: "8.25 s", "90 s", "10 min", "24 h 0.02 s". Every length on the page
+/// comes from here, and [`parse_duration`] reads them all.
+pub fn humanize_duration(length: Duration) -> String {
+    const MINUTE: u64 = 60 * MICROS_PER_SECOND;
+    if length < MINUTES_THRESHOLD {
+        return format!("{length} s");
+    }
+    let (minutes, rest) =
+        (length.as_micros() / MINUTE, Duration::from_micros(length.as_micros() % MINUTE));
+    let whole =
+        [(minutes / 60, "h"), (minutes % 60, "min")].into_iter().filter(|(count, _)| *count > 0);
+    let seconds = (!rest.is_zero()).then(|| format!("{rest} s"));
+    whole
+        .map(|(count, unit)| format!("{count} {unit}"))
+        .chain(seconds)
+        .collect::<Vec<_>>()
+        .join(" ")
+}
+
+/// Writes a length for a link, in seconds. Whole minutes and hours above five minutes get their unit.
+pub fn print_duration(length: Duration) -> String {
+    const MINUTE: u64 = 60 * MICROS_PER_SECOND;
+    match (length.as_micros() / MINUTE, length.as_micros() % MINUTE) {
+        (minutes @ 6.., 0) if minutes % 60 == 0 => format!("{}h", minutes / 60),
+        (minutes @ 6.., 0) => format!("{minutes}m"),
+        _ => length.to_string(),
+    }
+}
+
+/// Reads a decimal number and returns it times `unit`, which is a power of ten. Decimals beyond
+/// that are cut off.
+pub fn parse_decimal(text: &str, unit: u64) -> Option<u64> {
+    let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
+    let all_digits = whole.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit());
+    if !all_digits || (whole.is_empty() && decimals.is_empty()) {
+        return None;
+    }
+    let mut micros =
+        if whole.is_empty() { 0 } else { whole.parse::<u64>().ok()? }.checked_mul(unit)?;
+    let mut place = unit;
+    for digit in decimals.bytes() {
+        place /= 10;
+        micros = micros.checked_add(u64::from(digit - b'0') * place)?;
+    }
+    Some(micros)
+}

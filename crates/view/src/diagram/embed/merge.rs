@@ -1,0 +1,57 @@
+//! Combines the changes of a figure's author with those of its reader.
+
+use std::borrow::Cow;
+
+use locksim_params::Query;
+
+/// The query of a figure after its author's query has changed from `before` to `after`. The reader's
+/// changes in `shown` stay, except for keys that the author has changed.
+pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
+    // An answer to one exercise does not fit another.
+    if value(before, "exercise") != value(after, "exercise") {
+        return after.into();
+    }
+    let (first, shown) = (Query::parse(before).0.print(), shown.print());
+    let is_readers = |key: &str| {
+        value(before, key) == value(after, key) && value(&first, key) != value(&shown, key)
+    };
+    form_urlencoded::Serializer::new(String::new())
+        .extend_pairs(pairs(after).filter(|(key, _)| !is_readers(key)))
+        .extend_pairs(pairs(&shown).filter(|(key, _)| is_readers(key)))
+        .finish()
+}
+
+fn pairs(query: &str) -> form_urlencoded::Parse<'_> {
+    form_urlencoded::parse(query.as_bytes())
+}
+
+fn value<'a>(query: &'a str, key: &str) -> Option<Cow<'a, str>> {
+    pairs(query).find(|(name, _)| name == key).map(|(_, value)| value)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn merge(before: &str, after: &str, shown: &str) -> String {
+        merge_queries(before, after, &Query::parse(shown).0)
+    }
+
+    #[test]
+    fn the_readers_changes_stay_unless_the_author_changes_the_same_key() {
+        assert_eq!(merge("", "storage=fencing", "pause=3"), "storage=fencing&pause=3");
+        assert_eq!(merge("pause=3", "pause=3&lease=2", ""), "lease=2");
+        assert_eq!(merge("pause=3", "pause=4", "pause=9"), "pause=4");
+        assert_eq!(merge("exercise=1", "exercise=2", "exercise=1&pause=9"), "exercise=2");
+        assert_eq!(merge("pause=3", "", "pause=9"), "");
+    }
+
+    #[test]
+    fn a_value_that_was_not_possible_is_read_again() {
+        assert_eq!(
+            merge("service=redis&storage=fencing", "storage=fencing", "service=redis"),
+            "storage=fencing"
+        );
+        assert_eq!(merge("lease=0", "lease=0&pause=3", ""), "lease=0&pause=3");
+    }
+}

@@ -1,0 +1,38 @@
+//! Draws the question mark that hides the answer to a question.
+
+use locksim_params::QuizSubject;
+
+use super::{DiagramBuilder, Layer};
+use crate::diagram::collision::ObstacleKind;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Stroke, Style};
+use crate::diagram::story::AnswerMask;
+
+/// The least width of a gap, in pixels, in which its sign has room.
+const MIN_MASK_WIDTH: f64 = 30.0;
+
+impl DiagramBuilder<'_> {
+    /// An empty frame with a question mark, in the place of what would tell the answer.
+    pub fn draw_answer_mask(&mut self) {
+        let Some(AnswerMask { subject, from }) =
+            self.options.playhead.and_then(|moment| moment.mask)
+        else {
+            return;
+        };
+        let (lane, from, to) = match subject {
+            QuizSubject::Stored => (self.lanes.storage, self.playhead_x(), self.right),
+            QuizSubject::Holder => (self.lanes.lock, self.x(from), self.playhead_x()),
+        };
+        let to = to.max(self.left + MIN_MASK_WIDTH);
+        let from = from.min(to - MIN_MASK_WIDTH);
+        self.space.reserve(
+            (from - 2.0, lane.top - 2.0, to + 2.0, lane.bottom() + 2.0),
+            ObstacleKind::Solid,
+        );
+        let edge = Stroke { color: ColorRole::Foreground, width: 2.5, dashes: Some((8.0, 5.0)) };
+        let look = Style { stroke: Some(edge), ..Style::fill(ColorRole::Background) };
+        self.rect(Layer::Top, (from, lane.top), (to - from, lane.height), look);
+        let middle = ((from + to) / 2.0, lane.middle());
+        self.centered_text(Layer::Top, middle, "?", 20, ColorRole::Foreground);
+    }
+}

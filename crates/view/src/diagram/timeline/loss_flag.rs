@@ -1,0 +1,57 @@
+//! Draws the flag on the axis. A fault that ends after it loses data.
+
+use locksim_analysis::run::{Interval, NEVER};
+
+use super::{DiagramBuilder, Layer};
+use crate::diagram::metrics::text_width;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Stroke, Style};
+use crate::text::labels;
+
+/// The size of the words beside the flag.
+const FONT_SIZE: i32 = 13;
+
+impl DiagramBuilder<'_> {
+    /// Draws the flag, while a reader drags the end of a lease or a fault.
+    pub fn draw_loss_flags(&mut self) {
+        if self.lanes.sizes.flag == 0.0 || self.options.drag.is_none() {
+            return;
+        }
+        let (end, y) = (self.axis.end(), self.lanes.axis_y);
+        let visible = |loss: &&Interval| self.x(loss.from) < self.right - 4.0;
+        let losses: Vec<_> = self.options.loss_intervals.iter().filter(visible).copied().collect();
+        for (index, loss) in losses.into_iter().enumerate() {
+            let (from, to) = (self.x(loss.from), self.x(loss.to));
+            self.rect(
+                Layer::Text,
+                (from, y - 1.5),
+                (to - from, 4.0),
+                Style::fill(ColorRole::Danger),
+            );
+            self.line(
+                Layer::Text,
+                (from, y),
+                (from, y - 15.0),
+                Stroke::new(ColorRole::Danger, 1.8),
+            );
+            let corners = [(from, y - 15.0), (from + 9.0, y - 11.0), (from, y - 7.0)];
+            self.polygon(Layer::Text, corners, Style::fill(ColorRole::Danger));
+            if index == 0 {
+                self.label_loss_flag(from, loss.to == NEVER || loss.to > end);
+            }
+        }
+    }
+
+    /// The words stand right of the flag, or nowhere: left of it the data is safe.
+    fn label_loss_flag(&mut self, x: f64, is_open: bool) {
+        let at = (x + 14.0, self.lanes.axis_y - 9.0);
+        let mut forms = labels::loss_threshold(&self.run.resolved, is_open)
+            .iter()
+            .chain(&[labels::SHORTEST_LOSS_LABEL]);
+        if let Some(words) =
+            forms.find(|words| at.0 + text_width(words, FONT_SIZE, false) < self.right)
+        {
+            self.text(Layer::Text, at, words, FONT_SIZE, false, ColorRole::Danger);
+        }
+    }
+}

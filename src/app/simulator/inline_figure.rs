@@ -1,0 +1,43 @@
+//! A small figure that plays a run beside a text.
+
+use leptos::prelude::*;
+use locksim_params::ResolvedQuery;
+use locksim_view::diagram::{Placement, Story};
+
+use crate::app::components::caption::{PlayButton, caption_text, shows_violation};
+use crate::app::components::timeline::Timeline;
+use crate::app::context;
+use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
+
+/// A run, told in a sentence and shown in a small picture.
+#[component]
+pub fn InlineFigure(
+    /// Which run, as a link has it.
+    #[prop(into)]
+    query: Signal<ResolvedQuery>,
+    /// Whether the end of another run is played as soon as it is shown.
+    #[prop(optional)]
+    plays: bool,
+) -> impl IntoView {
+    context::provide(&query.get_untracked().print(), Placement::Sidebar);
+    let (url, run, player) = (use_url(), use_run(), use_player());
+    let (timeline, playback) = (use_timeline(), use_playback());
+    Effect::new(move |has_shown: Option<()>| {
+        let query = query.get();
+        player.show_whole_run();
+        url.set(*query);
+        if plays && has_shown.is_some() {
+            playback.play(Story::decisive_keyframe_ms);
+        }
+    });
+    let link = move || ["?", &url.query().print()].concat();
+
+    view! {
+        <p class="told">{move || run.sentence()} " " <a href=link>"Show above"</a></p>
+        <Timeline />
+        <div class="strip" class:bad=move || shows_violation(run, player, timeline)>
+            <PlayButton />
+            <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
+        </div>
+    }
+}
