@@ -9,8 +9,8 @@ let isTyping = false;
 
 export function showWaiting(query) {
   place.classList.add("waiting");
-  // The static run could give away the answer to a question, or what is behind the veil.
-  if (["quiz", "veil"].some((key) => new URLSearchParams(query).has(key))) place.querySelector(".lk").dataset.asking = "";
+  // The static run could give away the answer to a question, or what the client view hides (`veil` is its alias).
+  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key))) place.querySelector(".lk").dataset.asking = "";
   place.querySelector(".cap").textContent = "Loading your run …";
   place.querySelector(".why").textContent = "";
 }

@@ -9,7 +9,7 @@ use locksim_view::diagram::embed::Host;
 use locksim_view::diagram::{Placement, Scene};
 
 use super::guide::example_snippet;
-use super::reference::{attributes_table, events_table, keys_table};
+use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};
 
 /// The documents below `root` with fresh text between their marks, as paths and contents.
 ///
@@ -39,7 +39,10 @@ pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
         fill("README.md", &[("element", snippet(Host::Html))])?,
         fill("docs/embedding.md", &embedding)?,
         fill("docs/teaching.md", &[("chapters", lecture_notes())])?,
-        fill("docs/links.md", &[("keys", keys_table().markdown())])?,
+        fill(
+            "docs/links.md",
+            &[("keys", grouped_keys_markdown()), ("aliases", aliases_table().markdown())],
+        )?,
     ])
 }
 

@@ -72,9 +72,9 @@ pub static INCIDENTS: &[Incident] = &[
         },
         year: 2016,
         kind: ReportKind::NearMiss,
-        query: "service=zookeeper&scenario=check-pause&lease=40&pause=49.7&renew=on&obey=on",
+        query: "service=zookeeper&scenario=check-pause&lease=40&pause=49.7&renew=on&abort=on",
         remedy: "Fencing: the storage refuses whatever A sends before it has noticed.",
-        remedy_query: "service=zookeeper&scenario=check-pause&storage=fencing&lease=40&pause=49.7&renew=on&obey=on",
+        remedy_query: "service=zookeeper&scenario=check-pause&storage=fencing&lease=40&pause=49.7&renew=on&abort=on",
     },
     Incident {
         title: "A laptop falls asleep",
@@ -90,7 +90,7 @@ pub static INCIDENTS: &[Incident] = &[
         query: "service=redis&lease=25&pause=60&renew=on",
         remedy: "What the scheduler did: A finds its lease over and stops. Something else has to \
                  start it again.",
-        remedy_query: "service=redis&lease=25&pause=60&renew=on&obey=on",
+        remedy_query: "service=redis&lease=25&pause=60&renew=on&abort=on",
     },
     Incident {
         title: "A set that loses elements",
@@ -148,9 +148,9 @@ pub static INCIDENTS: &[Incident] = &[
         },
         year: 2024,
         kind: ReportKind::Failure,
-        query: "service=redis&scenario=custom&lease=30&renew=on&work=300&faults=cut:A-service:work~120:35",
+        query: "service=redis&scenario=custom&lease=30&renew=on&work=300&faults=partition:A-service:work~120:35",
         remedy: "Stop if no renewal gets through: A gives up just before B begins.",
-        remedy_query: "service=redis&scenario=custom&lease=30&renew=on&obey=on&work=300&faults=cut:A-service:work~120:35",
+        remedy_query: "service=redis&scenario=custom&lease=30&renew=on&abort=on&work=300&faults=partition:A-service:work~120:35",
     },
     Incident {
         title: "Somebody else’s lock set free",
@@ -178,10 +178,10 @@ pub static INCIDENTS: &[Incident] = &[
         },
         year: 2016,
         kind: ReportKind::Test,
-        query: "service=redis&scenario=custom&renew=on&obey=on&faults=failover:service:acquired,pause:A:work~0.25:3&extend=naive",
+        query: "service=redis&scenario=custom&renew=on&abort=on&faults=failover:service:acquired,pause:A:work~0.25:3&extend=naive",
         remedy: "Extend only one’s own key. A hears that it is gone, and stops. That both had the \
                  lock at first is the failover’s doing.",
-        remedy_query: "service=redis&scenario=custom&renew=on&obey=on&faults=failover:service:acquired,pause:A:work~0.25:3",
+        remedy_query: "service=redis&scenario=custom&renew=on&abort=on&faults=failover:service:acquired,pause:A:work~0.25:3",
     },
     Incident {
         title: "Redis out of reach, the database not",
@@ -213,7 +213,7 @@ pub static INCIDENTS: &[Incident] = &[
         query: "service=zookeeper&scenario=partition",
         remedy: "Treat “disconnected” as lost, as Curator advises. A hears it after two thirds of \
                  the session, before B can have the lock.",
-        remedy_query: "service=zookeeper&scenario=partition&obey=on",
+        remedy_query: "service=zookeeper&scenario=partition&abort=on",
     },
     Incident {
         title: "Ninety seconds too long",
@@ -226,10 +226,10 @@ pub static INCIDENTS: &[Incident] = &[
         },
         year: 2021,
         kind: ReportKind::Test,
-        query: "service=chubby&scenario=partition&lease=15&pause=120&lockdelay=15",
+        query: "service=chubby&scenario=partition&lease=15&pause=120&lock-delay=15",
         remedy: "Stop when the session is in doubt, after 15 s. The lock-delay leaves A as long \
                  again to wind up.",
-        remedy_query: "service=chubby&scenario=partition&lease=15&pause=120&obey=on&lockdelay=15",
+        remedy_query: "service=chubby&scenario=partition&lease=15&pause=120&abort=on&lock-delay=15",
     },
     Incident {
         title: "A failover forgets the lock",

@@ -1,6 +1,7 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
 use askama::Template;
+use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::{KEYS, ValueKind, schema};
 use serde_json::json;
 
@@ -15,7 +16,8 @@ pub struct TypeDeclarations;
 /// attributes.
 pub fn boolean_keys_json() -> String {
     let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
-    let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING_ALIAS]).collect();
+    let names = keys.flat_map(|key| [key.name].into_iter().chain(Scope::Key.aliases_of(key.name)));
+    let names: Vec<&str> = names.chain([schema::FENCING_ALIAS]).collect();
     format!("{}\n", json!(names))
 }
 
@@ -38,10 +40,67 @@ impl Table {
     }
 }
 
-/// Every key of a query.
+/// A section of the reference of URL keys.
+struct KeyGroup {
+    title: &'static str,
+    /// The names of its keys, separated by spaces.
+    keys: &'static str,
+}
+
+/// All keys, the most common first.
+const KEY_GROUPS: [KeyGroup; 6] = [
+    KeyGroup {
+        title: "Common keys",
+        keys: "service scenario storage lease pause work library workload",
+    },
+    KeyGroup {
+        title: "Clients",
+        keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every",
+    },
+    KeyGroup {
+        title: "Faults and timing",
+        keys: "faults outage-mode client-a starts latency jitter seed clock slew",
+    },
+    KeyGroup {
+        title: "Service options",
+        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries once worst-backoff restart nodes pool keepalive db-time",
+    },
+    KeyGroup { title: "Display", keys: "compare t client-view theme controls present embed" },
+    KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
+];
+
+fn table_of_keys(groups: &[KeyGroup]) -> Table {
+    let all = schema::reference_rows();
+    let names = groups.iter().flat_map(|group| group.keys.split(' '));
+    let rows = names.filter_map(|name| all.iter().find(|row| row[0].trim_matches('`') == name));
+    Table { head: &["key", "values", "default", "meaning"], rows: rows.map(Vec::from).collect() }
+}
+
+/// Returns one table of all URL keys.
 pub fn keys_table() -> Table {
-    let rows = schema::reference_rows().into_iter().map(Vec::from).collect();
-    Table { head: &["key", "values", "default", "meaning"], rows }
+    table_of_keys(&KEY_GROUPS)
+}
+
+/// Returns the reference of URL keys in Markdown, with a section for each group.
+pub fn grouped_keys_markdown() -> String {
+    let sections = KEY_GROUPS.each_ref().map(|group| {
+        format!("## {}\n\n{}", group.title, table_of_keys(std::slice::from_ref(group)).markdown())
+    });
+    sections.join("\n")
+}
+
+/// Returns the table of the old spellings that are still accepted.
+pub fn aliases_table() -> Table {
+    let rows = ALIASES.iter().map(|alias| {
+        let scope = match alias.scope {
+            Scope::Key => "key",
+            Scope::Requirement => "key of `check.html`",
+            Scope::Fault => "fault",
+            Scope::Value => "value",
+        };
+        vec![format!("`{}`", alias.old), format!("`{}`", alias.current), scope.into()]
+    });
+    Table { head: &["old", "current", "kind"], rows: rows.collect() }
 }
 
 /// Every attribute of the custom element that is no key.
@@ -67,6 +126,15 @@ pub fn events_table() -> Table {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_key_is_in_exactly_one_group() {
+        let mut grouped: Vec<&str> = KEY_GROUPS.iter().flat_map(|it| it.keys.split(' ')).collect();
+        let mut all: Vec<&str> = KEYS.iter().map(|key| key.name).chain([schema::COMPARE]).collect();
+        grouped.sort_unstable();
+        all.sort_unstable();
+        assert_eq!(grouped, all);
+    }
 
     #[test]
     fn a_table_has_the_same_cells_in_markdown_and_html() {

@@ -113,9 +113,9 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("a chapter can be chosen by name, and its veil lifted", async () => {
       await open();
       await (await find("[data-id=chapters]")).click();
-      await (await find("#chapters a[href*=veil]")).click();
+      await (await find("#chapters a[href*=client-view]")).click();
       await says(".cap", "For A, all went well.");
-      await (await find("[data-id=veil]")).click();
+      await (await find("[data-id=client-view]")).click();
       await says(".cap", "B’s data is lost.");
     });
 

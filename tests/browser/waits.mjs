@@ -74,7 +74,7 @@ const WAITS = {
     await page.tap("#simulator .play");
   },
   "task, a day of jobs": heavy("library=laravel&scenario=crash"),
-  "task, two days of outage": heavy("workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&again=on"),
+  "task, two days of outage": heavy("workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on"),
 };
 
 const [before, after, rounds = 7] = process.argv.slice(2);

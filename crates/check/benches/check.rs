@@ -10,16 +10,16 @@ fn main() {
 }
 
 #[divan::bench(sample_count = 11, args = [
-    "library=redisson&renew=off&lease=10&work=25&guards=effect",
-    "library=redisson&work=40&freeze=12&guards=work",
-    "library=laravel&every=5m&work=40&guards=work",
-    "library=shedlock&every=24h&work=20m&guards=work",
-    "library=redis-py&work=40&guards=work",
-    "library=curator&work=40&freeze=30&guards=work",
-    "library=client-go&outage=60&guards=work",
-    "library=client-go&outage=60&wait=60&guards=work",
-    "library=client-go&lease=60&deadline=55&interval=10&guards=work",
-    "library=patroni&outage=15&wait=60&guards=work",
+    "library=redisson&renew=off&lease=10&work=25&protects=effect",
+    "library=redisson&work=40&pause=12&protects=work",
+    "library=laravel&every=5m&work=40&protects=work",
+    "library=shedlock&every=24h&work=20m&protects=work",
+    "library=redis-py&work=40&protects=work",
+    "library=curator&work=40&pause=30&protects=work",
+    "library=client-go&outage=60&protects=work",
+    "library=client-go&outage=60&wait=60&protects=work",
+    "library=client-go&lease=60&deadline=55&interval=10&protects=work",
+    "library=patroni&outage=15&wait=60&protects=work",
     "service=postgres&work=1",
 ])]
 fn answer(bencher: Bencher, link: &str) {

@@ -3,16 +3,16 @@
 use std::process::ExitCode;
 
 use locksim_check::adviser::{Advice, Finding, Verdict, advise};
-use locksim_check::query::{CheckQuery, PROTECTS_KEY, RequirementKey, Setting};
+use locksim_check::query::{CheckQuery, RequirementKey, Setting};
 use locksim_check::text::{Recommendation, Report};
 use locksim_params::{Keyword, Notice, Resolved};
 use serde_json::{Map, Value, json};
 
-use super::{Format, extract_query, replace_nbsp, text_output, write_output};
+use super::{Format, replace_nbsp, text_output, write_output};
 
 /// Reads the link of a check. The error names every mistake.
-pub fn parse_url(link: &str) -> Result<Box<CheckQuery>, String> {
-    let (query, notices) = CheckQuery::parse(extract_query(link));
+pub fn parse_query(text: &str) -> Result<CheckQuery, String> {
+    let (query, notices) = CheckQuery::parse(text);
     let work = RequirementKey::Work.keyword();
     let is_missing = query.is_work_missing() && notices.iter().all(|it| it.key() != Some(work));
     let missing = is_missing.then(|| {
@@ -22,7 +22,7 @@ pub fn parse_url(link: &str) -> Result<Box<CheckQuery>, String> {
         )
     });
     let mistakes: Vec<String> = notices.iter().map(Notice::message).chain(missing).collect();
-    if mistakes.is_empty() { Ok(query.into()) } else { Err(mistakes.join("\n")) }
+    if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
 }
 
 pub fn check(query: &CheckQuery, format: Format) -> ExitCode {
@@ -102,7 +102,7 @@ fn format_json(advice: &Advice, answer: Report) -> Value {
         .iter()
         .map(|row| (row.requirement.keyword().into(), pair(row.current, row.proposed)));
     let needs: Map<String, Value> = needs
-        .chain(advice.protection.map(|it| (PROTECTS_KEY.into(), pair(it.current, it.proposed))))
+        .chain(advice.protection.map(|it| ("guards".into(), pair(it.current, it.proposed))))
         .collect();
     let change = |setting: Setting| {
         let value = |query: CheckQuery| setting.key.kind.print(setting.value(&query.lock));

@@ -16,7 +16,6 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
-use locksim_check::query::CheckQuery;
 use locksim_model::limits::{DataLoss, Limit, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property, SearchTier};
@@ -35,12 +34,12 @@ const PROGRESS_DELAY: Duration = Duration::from_millis(300);
 
 const EXAMPLES: &str = "\
 Examples:
-  locksim run 'service=zookeeper&storage=fencing'
+  locksim run service=zookeeper storage=fencing
   locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
-  locksim check 'library=redisson&work=40&freeze=12&guards=work'
-  locksim limits 'service=redis&lease=60&work=40'
-  locksim search 'storage=fencing' --faults 2
-  locksim search 'service=redis' --bad double --kinds failover,jump --format json";
+  locksim check library=redisson work=40 pause=12 protects=work
+  locksim limits service=redis lease=60 work=40
+  locksim search storage=fencing --faults 2
+  locksim search service=redis --bad double --kinds failover,jump --format json";
 
 /// Simulates a distributed lock, and finds out how it can fail.
 #[derive(Parser)]
@@ -50,7 +49,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Run {
         #[command(flatten)]
-        url: UrlArg,
+        settings: Settings,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: RunFormat,
@@ -58,9 +57,8 @@ enum Command {
     /// Hold a lock against your needs, and propose settings. Fails unless yours can stay.
     #[command(after_help = EXAMPLES)]
     Check {
-        /// An address of the page "Check my lock", or only its query.
-        #[arg(value_name = "LINK", value_parser = check::parse_url)]
-        query: Box<CheckQuery>,
+        #[command(flatten)]
+        settings: Settings,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
@@ -69,7 +67,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Limits {
         #[command(flatten)]
-        url: UrlArg,
+        settings: Settings,
         /// What to print.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
@@ -86,7 +84,7 @@ enum Command {
     #[command(after_help = EXAMPLES)]
     Search {
         #[command(flatten)]
-        url: UrlArg,
+        settings: Settings,
         /// What to look for. The default is lost-update, or duplicate for a scheduled job.
         #[arg(long, value_parser = property_parser())]
         bad: Option<Property>,
@@ -105,10 +103,30 @@ enum Command {
 }
 
 #[derive(Args)]
-struct UrlArg {
-    /// An address of the page, or only its query. The default is the page's first run.
-    #[arg(value_name = "LINK", value_parser = parse_url, default_value = "", hide_default_value = true)]
-    query: ResolvedQuery,
+struct Settings {
+    /// Settings as `key=value`, or a URL of the page. Omitted keys have their defaults.
+    #[arg(value_name = "KEY=VALUE|URL")]
+    arguments: Vec<String>,
+}
+
+impl Settings {
+    /// Joins the arguments into one query string and parses it. Exits with a usage error if it is invalid.
+    fn parse_with<T>(&self, parse: fn(&str) -> Result<T, String>) -> T {
+        let queries: Vec<&str> = self.arguments.iter().map(|it| extract_query(it)).collect();
+        parse(&queries.join("&")).unwrap_or_else(|message| {
+            clap::Error::raw(
+                clap::error::ErrorKind::ValueValidation,
+                message
+                    + "
+",
+            )
+            .exit()
+        })
+    }
+
+    fn query(&self) -> ResolvedQuery {
+        self.parse_with(parse_query)
+    }
 }
 
 #[derive(Clone, Copy, Default, ValueEnum)]
@@ -146,14 +164,17 @@ fn kinds_help() -> String {
 fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
-        Command::Check { query, format } => return check::check(&query, format),
-        Command::Run { url, format } => run(&url.query, format),
-        Command::Limits { url, format } => text_output(&limits(&url.query, format)),
-        Command::Search { url, bad, faults, kinds, budget, format } => {
-            let bad = bad.unwrap_or(Property::worst_for(url.query.run().setup().workload.kind()));
+        Command::Check { settings, format } => {
+            return check::check(&settings.parse_with(check::parse_query), format);
+        }
+        Command::Run { settings, format } => run(&settings.query(), format),
+        Command::Limits { settings, format } => text_output(&limits(&settings.query(), format)),
+        Command::Search { settings, bad, faults, kinds, budget, format } => {
+            let query = settings.query();
+            let bad = bad.unwrap_or(Property::worst_for(query.run().setup().workload.kind()));
             let kinds = kinds.unwrap_or(FaultKinds::default_for(bad));
             let bounds = Bounds { property: bad, max_faults: faults, kinds };
-            text_output(&search(&url.query, bounds, budget, format))
+            text_output(&search(&query, bounds, budget, format))
         }
     };
     write_output(output)
@@ -181,8 +202,8 @@ fn extract_query(link: &str) -> &str {
 }
 
 /// Reads the link of a run. The error names every mistake.
-fn parse_url(link: &str) -> Result<ResolvedQuery, String> {
-    let (query, notices) = Query::parse(extract_query(link));
+fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
+    let (query, notices) = Query::parse(text);
     if let Some(rule) = validation_error(query.run()) {
         eprintln!("notice: {rule}");
     }
@@ -275,7 +296,7 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
             outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
-                "freeze": limit(limits.pause),
+                "pause": limit(limits.pause),
                 "outage": outage,
                 "takeover": limit(limits.failover),
                 "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(link) },

@@ -326,7 +326,7 @@ const CLAIMS: &[Claim] = &[
         service: ServiceKind::Redlock,
         statement: "One jumped clock breaks a bare majority of three of five servers.",
         queries: &["service=redlock&scenario=custom&work=2&latency=5\
-                    &faults=cut:A-redis4:0,cut:A-redis5:0,jump:redis3:acquired:6"],
+                    &faults=partition:A-redis4:0,partition:A-redis5:0,jump:redis3:acquired:6"],
         applies_to: any_release,
         evaluate: |tried| check_lease_overlap(tried, &[true]),
     },
@@ -335,9 +335,9 @@ const CLAIMS: &[Claim] = &[
         statement: "With four of five servers it takes two jumped clocks, and not one.",
         queries: &[
             "service=redlock&scenario=custom&work=2&latency=5\
-             &faults=cut:A-redis5:0,jump:redis4:acquired:6",
+             &faults=partition:A-redis5:0,jump:redis4:acquired:6",
             "service=redlock&scenario=custom&work=2&latency=5\
-             &faults=cut:A-redis5:0,jump:redis3:acquired:6,jump:redis4:acquired:6",
+             &faults=partition:A-redis5:0,jump:redis3:acquired:6,jump:redis4:acquired:6",
         ],
         applies_to: any_release,
         evaluate: |tried| check_lease_overlap(tried, &[false, true]),

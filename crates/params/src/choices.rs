@@ -137,9 +137,9 @@ keyword_enum! {
         /// ZooKeeper's tick.
         Tick = "tick",
         /// The longest session that the server grants.
-        MaxSession = "maxsession",
+        MaxSession = "max-session",
         /// How long a lock is held back after its holder has failed.
-        LockDelay = "lockdelay",
+        LockDelay = "lock-delay",
         /// How many servers there are.
         Nodes = "nodes",
         /// The delay between two tries.
@@ -163,13 +163,13 @@ keyword_enum! {
         /// How far a replica is behind.
         Lag = "lag",
         /// Whose clock ends a lease.
-        DbTime = "dbtime",
+        DbTime = "db-time",
         /// How connections are pooled.
         Pool = "pool",
         /// When a silent connection is closed.
         Keepalive = "keepalive",
         /// Whether a waiter draws the worst waits.
-        WorstBackoff = "unlucky",
+        WorstBackoff = "worst-backoff",
     }
 }
 

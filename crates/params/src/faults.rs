@@ -15,6 +15,7 @@ use locksim_model::{
 use super::durations::{parse_duration, print_duration};
 use super::ranges;
 use crate::Keyword;
+use crate::alias::Scope;
 
 /// What is allowed, in words that follow "it takes".
 pub fn describe_allowed() -> String {
@@ -37,7 +38,7 @@ pub fn example(kind: FaultKind) -> &'static str {
         FaultKind::Pause => "pause:A:work~0.25:8",
         FaultKind::Crash => "crash:A:2",
         FaultKind::Delay => "delay:A-storage:write:8",
-        FaultKind::Partition => "cut:A-service:2:7",
+        FaultKind::Partition => "partition:A-service:2:7",
         FaultKind::ClockJump => "jump:redis2:1.5:10",
         FaultKind::Restart => "crash:redis3:4:2",
         FaultKind::Failover => "failover:service:1",
@@ -61,6 +62,12 @@ fn kind_keyword(kind: FaultKind) -> &'static str {
 
 /// How many letters of a word are enough to tell it from the others.
 const MIN_PREFIX_LEN: usize = 2;
+
+/// Returns the length of the shortest abbreviation of a fault's keyword. A partition needs three
+/// letters, because `pa` means a pause.
+fn min_keyword_len(kind: FaultKind) -> usize {
+    MIN_PREFIX_LEN + usize::from(kind == FaultKind::Partition)
+}
 
 /// The only server, or all of them.
 const SERVICE: &str = "service";
@@ -114,9 +121,11 @@ fn parse_fault(entry: &str) -> Option<Fault> {
     if parts.next().is_some() {
         return None;
     }
-    let named =
-        FaultKind::ALL.iter().filter(|it| expand_prefix(kind, &[kind_keyword(**it)]).is_some());
-    named.into_iter().find_map(|&kind| {
+    let keyword = Scope::Fault.canonical(kind);
+    let mut named = FaultKind::ALL.iter().filter(|&&kind| {
+        keyword.len() >= min_keyword_len(kind) && kind_keyword(kind).starts_with(keyword)
+    });
+    named.find_map(|&kind| {
         let rules = kind.rules();
         let target = rules.targets.iter().find_map(|it| parse_target(place, *it))?;
         let fits = |extent: &&Extent| extent.amount().is_some() == length.is_some();
@@ -232,7 +241,9 @@ fn print_truncated(fault: &Fault, letters: usize) -> String {
         .amount()
         .map(|length| [":", &print_duration(length)].concat())
         .unwrap_or_default();
-    [cut(kind_keyword(fault.kind)), ":", &place, ":", &start, &length].concat()
+    let kind = kind_keyword(fault.kind);
+    let kind = kind.get(..letters.max(min_keyword_len(fault.kind))).unwrap_or(kind);
+    [kind, ":", &place, ":", &start, &length].concat()
 }
 
 #[cfg(test)]
@@ -241,8 +252,8 @@ mod tests {
 
     #[test]
     fn every_kind_of_fault_is_written_as_it_is_read() {
-        let text = "pause:A:work~0.25:8,crash:B:2,delay:C-storage:write:8,cut:A-service:2:7,\
-                    cut:A-redis4:0,jump:redis2:1.5:10,crash:redis3:4:2,crash:redis1:acquired,\
+        let text = "pause:A:work~0.25:8,crash:B:2,delay:C-storage:write:8,partition:A-service:2:7,\
+                    partition:A-redis4:0,jump:redis2:1.5:10,crash:redis3:4:2,crash:redis1:acquired,\
                     failover:service:checked~1,delay:A-service:1:3,delay:redis2-B:work:3,\
                     lose:A-redis5:1,lose:service-A:0,lose:storage-B:write,lose:A-storage:0,\
                     jump:B:1:6";
@@ -258,15 +269,16 @@ mod tests {
 
     #[test]
     fn a_list_in_fewer_letters_is_read_as_the_same() {
-        let text = "pause:A:work~0.25:8,crash:B:2,delay:C-storage:write:8,cut:A-service:acquired:7,\
+        let text = "pause:A:work~0.25:8,crash:B:2,delay:C-storage:write:8,partition:A-service:acquired:7,\
                     jump:redis2:checked:10,failover:service:1,back:B:1:2,split:A:3";
         let (list, _) = parse(text);
         let short =
-            "pa:A:wo~0.25:8,cr:B:2,de:C-st:wr:8,cu:A-se:ac:7,ju:re2:ch:10,fa:se:1,ba:B:1:2,sp:A:3";
+            "pa:A:wo~0.25:8,cr:B:2,de:C-st:wr:8,par:A-se:ac:7,ju:re2:ch:10,fa:se:1,ba:B:1:2,sp:A:3";
         assert_eq!(print_abbreviated(&list), short);
         assert_eq!(parse(short), (list, Vec::new()));
         for wrong in [
             "p:A:1:2",
+            "pa:A-service:1:2",
             "pauses:A:1:2",
             ":A:1:2",
             "pause:A:w:2",

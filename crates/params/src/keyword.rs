@@ -63,7 +63,7 @@ impl_keyword!(FaultKind {
     Pause = "pause",
     Crash = "crash",
     Delay = "delay",
-    Partition = "cut",
+    Partition = "partition",
     ClockJump = "jump",
     Restart = "restart",
     Failover = "failover",

@@ -17,6 +17,7 @@
 //! assert_eq!(Query::parse(&witness).0.run().setup(), &limits.pause.witness);
 //! ```
 
+pub mod alias;
 mod analysis_request;
 mod choices;
 mod comparison;
@@ -66,6 +67,7 @@ pub use schema::{KEYS, Key};
 pub use start_times::StartTimes;
 pub use validation::{Conflict, storage_policies};
 
+use crate::alias::Scope;
 use crate::library::LibraryId;
 
 /// The longest query that is read, in bytes.
@@ -189,7 +191,7 @@ impl Query {
         ));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
-            match KEYS.iter().find(|key| key.name == name) {
+            match KEYS.iter().find(|key| key.name == Scope::Key.canonical(&name)) {
                 None if name.is_empty() && value.is_empty() => {}
                 None if name == schema::FENCING_ALIAS => {
                     match schema::value::parse_switch(&value) {

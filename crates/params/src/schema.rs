@@ -161,14 +161,14 @@ keys! {
     STORAGE "storage" as "The storage checks": ValueKind::Choice(StorageCheckKind::KEYWORDS),
         "What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database.",
         always_relevant, params.storage, to_keyword_value(StorageCheckKind::keyword), from_keyword_value(StorageCheckKind::from_keyword);
-    FENCE_READS "mark" as "Clients send their token with reads too": ValueKind::Switch, "Whether clients also send their fencing token when they read, so that the storage remembers it from then on.",
+    FENCE_READS "fence-reads" as "Clients send their token with reads too": ValueKind::Switch, "Whether clients also send their fencing token when they read, so that the storage remembers it from then on.",
         |params| params.storage == StorageCheckKind::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;
     LEASE "lease" as "Lease": ValueKind::SecondsOr(ranges::LEASE, NO_EXPIRY), "How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease.",
         |params| params.profile().has_lease(), params.lease, |lease: Duration| lease.finite().map_or(Value::Keyword(NO_EXPIRY), Value::Duration),
         |value: Value| value.duration().or(Some(Duration::FOREVER));
     PAUSE "pause" as "Pause": ValueKind::Seconds(ranges::PAUSE), "How long the fault of the scenario lasts, in seconds.",
         |params| params.pause_meaning().is_some(), params.pause, Value::Duration, Value::duration;
-    OUTAGE_MODE "down" as "While the service is down": ValueKind::Choice(OutageMode::KEYWORDS),
+    OUTAGE_MODE "outage-mode" as "While the service is down": ValueKind::Choice(OutageMode::KEYWORDS),
         "The form of the outage in the scenario `outage`: requests hang until the client’s timeout, they are refused at once, or the servers restart and forget what they had not stored.",
         |params| params.scenario == Scenario::Outage, params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
     RENEW "renew" as "A holder renews its lease": ValueKind::Choice(RenewalChoice::KEYWORDS),
@@ -176,9 +176,9 @@ keys! {
         |params| releases_after_write(params) && params.profile().expires(), params.renew, to_keyword_value(RenewalChoice::keyword), from_keyword_value(RenewalChoice::from_keyword);
     CHECK "check" as "Clients check their lease before they write": ValueKind::Switch, "Whether clients look at their lease right before they write.",
         always_relevant, params.check, Value::Switch, Value::switch;
-    ABORT "obey" as "Clients stop when they learn that their lease is over": ValueKind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
+    ABORT "abort" as "Clients stop when they learn that their lease is over": ValueKind::Switch, "Whether clients stop as soon as they learn that their lease is over.",
         always_relevant, params.abort_on_lease_loss, Value::Switch, Value::switch;
-    RETRY_WORK "again" as "Clients begin again if they could not save": ValueKind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
+    RETRY_WORK "retry-work" as "Clients begin again if they could not save": ValueKind::Switch, "Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times.",
         |params| !is_scheduled(params), params.retry_work, Value::Switch, Value::switch;
     WORK "work" as "Work": ValueKind::Seconds(ranges::WORK), "How long clients work between reading and writing, in seconds. A leader takes at least 0.1.",
         always_relevant, params.work, Value::Duration, Value::duration;
@@ -205,24 +205,24 @@ keys! {
         |params| params.profile().is_random || !params.jitter.is_zero(), params.seed, Value::Number, Value::number;
     FAULTS "faults" as "Faults": ValueKind::Faults, "The faults of the scenario `custom`.",
         |params| params.scenario == Scenario::Custom, params.faults, Value::Faults, Value::faults;
-    CLIENT_A "job" as "A’s job": ValueKind::Choice(ClientABehavior::KEYWORDS),
+    CLIENT_A "client-a" as "A’s job": ValueKind::Choice(ClientABehavior::KEYWORDS),
         "What A does differently in the scenario `custom`: nothing, it checks its lease before it writes, it works for as long as `pause` says, or it works that long and renews its lease.",
         |params| params.scenario == Scenario::Custom, params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
     STARTS "starts" as "Clients ask for the lock": ValueKind::Starts, "When each client asks for the lock, in seconds.",
         always_relevant, params.starts, Value::Starts, Value::starts;
     TICK "tick" as "ZooKeeper’s tick": ValueKind::Seconds(ranges::TICK), "ZooKeeper’s tick, in seconds.",
         |params| params.has_option(ServiceOption::Tick), params.tick, Value::Duration, Value::duration;
-    MAX_SESSION "maxsession" as "The longest session": ValueKind::SecondsOr(ranges::LEASE, AUTO), "The longest session that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
+    MAX_SESSION "max-session" as "The longest session": ValueKind::SecondsOr(ranges::LEASE, AUTO), "The longest session that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks.",
         |params| params.has_option(ServiceOption::MaxSession), params.max_session, duration_or_auto, |value: Value| Some(value.duration());
-    LOCK_DELAY "lockdelay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
+    LOCK_DELAY "lock-delay" as "Lock-delay": ValueKind::SecondsOr(ranges::LOCK_DELAY, AUTO), "How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul.",
         |params| params.has_option(ServiceOption::LockDelay), params.lock_delay, duration_or_auto, |value: Value| Some(value.duration());
-    DB_TIME "dbtime" as "Use the database’s clock": ValueKind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
+    DB_TIME "db-time" as "Use the database’s clock": ValueKind::Switch, "Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client.",
         |params| params.has_option(ServiceOption::DbTime), params.db_time, Value::Switch, Value::switch;
     POOL "pool" as "Connection pool": ValueKind::Choice(PoolMode::KEYWORDS), "The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool.",
         |params| params.has_option(ServiceOption::Pool), params.pool, to_keyword_value(PoolMode::keyword), from_keyword_value(PoolMode::from_keyword);
     KEEPALIVE "keepalive" as "A silent host is dropped after": ValueKind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Duration, Value::duration;
-    WORST_BACKOFF "unlucky" as "Waiters draw the worst waits": ValueKind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
+    WORST_BACKOFF "worst-backoff" as "Waiters draw the worst waits": ValueKind::Switch, "Whether a waiter that polls draws the random waits that delay its takeover most.",
         |params| params.has_option(ServiceOption::WorstBackoff), params.worst_backoff, Value::Switch, Value::switch;
     NODES "nodes" as "Servers": ValueKind::Choice(SERVER_COUNTS), "How many servers Redlock has.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count_value,
@@ -274,7 +274,7 @@ keys! {
     ASK "ask": ValueKind::Analysis,
         "With `search`, the page searches for a fault that breaks the lock. The old `lease` opens the check with the settings of the run.",
         always_relevant, view.analysis, Value::Analysis, Value::analysis;
-    CLIENT_VIEW "veil": ValueKind::Switch,
+    CLIENT_VIEW "client-view": ValueKind::Switch,
         "Whether the run shows only what client A knows: no other lane, no freeze, and no verdict.",
         always_relevant, view.client_view, Value::Switch, Value::switch;
     PRESENT "present": ValueKind::Switch, "Whether the run fills the screen, for a lecture.",
@@ -284,7 +284,7 @@ keys! {
 }
 
 const NO_EXPIRY: &str = "none";
-const UNLIMITED: &str = "endless";
+const UNLIMITED: &str = "unlimited";
 const AUTO: &str = "auto";
 
 fn duration_or_auto(length: Option<Duration>) -> Value {

@@ -3,6 +3,7 @@
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{FaultKind, Property, Setup};
 
+use crate::alias::Scope;
 use crate::analysis_request::{AnalysisKind, AnalysisOptions};
 use crate::choices::Scenario;
 use crate::keyword::Keyword;
@@ -43,7 +44,7 @@ pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
         return Ok(kinds);
     }
     for word in text.split(separator) {
-        let kind = FaultKind::from_keyword(word).ok_or_else(|| {
+        let kind = FaultKind::from_keyword(Scope::Fault.canonical(word)).ok_or_else(|| {
             let allowed = FaultKind::KEYWORDS.join(&separator.to_string());
             let what = match word {
                 "" => "needs a value".into(),

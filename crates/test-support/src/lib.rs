@@ -203,7 +203,7 @@ pub fn parse_bounds(text: &str) -> Bounds {
 pub const OVERRUN_QUERY: &str = "library=shedlock&every=1m&lease=5m&work=10m&scenario=normal";
 
 /// A query in which a network partition causes a split brain.
-pub const SPLIT_BRAIN_QUERY: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=cut:A-service:2:100";
+pub const SPLIT_BRAIN_QUERY: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=partition:A-service:2:100";
 
 /// Returns whether two clients work at the same time, judging by the spans and not by the outcome.
 /// A client that ever hangs is ignored.

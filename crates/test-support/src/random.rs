@@ -271,7 +271,7 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
 
 /// The keys that get a draw. The veil is no part of a run, and a draw for it would shift every sample.
 fn sampled_keys() -> impl Iterator<Item = &'static Key> {
-    KEYS.iter().copied().filter(|key| key.name != "veil")
+    KEYS.iter().copied().filter(|key| key.name != "client-view")
 }
 
 /// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.

@@ -4,13 +4,17 @@
 export interface Keys {
 {%- for key in locksim_params::KEYS %}
   /** {{ key.help }} */
-  {{ key.name }}?: {% if let ValueKind::Choice(words) = key.kind -%}
+  "{{ key.name }}"?: {% if let ValueKind::Choice(words) = key.kind -%}
   "{{ words.join("\" | \"") }}"
   {%- else if let ValueKind::Switch = key.kind -%}
   boolean | "on" | "off"
   {%- else -%}
   string | number
   {%- endif %};
+  {%- for old in Scope::Key.aliases_of(key.name) %}
+  /** @deprecated Use `{{ key.name }}`. */
+  "{{ old }}"?: Keys["{{ key.name }}"];
+  {%- endfor %}
 {%- endfor %}
   /** A second run, shown below this one. */
   compare?: string;

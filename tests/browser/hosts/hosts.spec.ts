@@ -41,7 +41,7 @@ const HOSTS: Host[] = [
 
 const TITLE = 'A "late" <b>write</b> & *more* {{ x }} {% y %} $1 $2';
 const FIGURES = [
-  { run: "scenario=custom&faults=pause:A:work~0.25:8,cut:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, says: /data is lost/ },
+  { run: "scenario=custom&faults=pause:A:work~0.25:8,partition:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, says: /data is lost/ },
   { run: "storage=fencing", says: "B’s data is safe." },
   { run: "service=redis", choices: { "It asks readers": "what will be stored" }, says: "What will be stored?" },
 ];

@@ -3,7 +3,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { axe, complaints, holdBack, open, says, scrollsSideways } from "../simulator";
 
-const REDISSON = "library=redisson&lease=10&renew=off&work=25&guards=effect";
+const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 
 const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
 const field = (page: Page, name: string) => page.getByRole("textbox", { name });
@@ -71,19 +71,19 @@ test("a symptom has its figure, and opens the check with its values, also on a p
 });
 
 test("a name is found by keyboard, and another library keeps the reader's own needs", async ({ page }) => {
-  await check(page, "library=shedlock&every=300&work=40&freeze=9&guards=work");
+  await check(page, "library=shedlock&every=300&work=40&pause=9&protects=work");
   await field(page, "Paste an error").focus();
   await page.keyboard.type("larav");
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await expect(list(page, "I use")).toBeFocused();
-  await expect(page).toHaveURL(/\?library=laravel&every=300&work=40&freeze=9&guards=work$/);
+  await expect(page).toHaveURL(/\?library=laravel&every=300&work=40&pause=9&protects=work$/);
   await expect(headline(page)).toContainText("does not run for 24 h");
   await expect(page.locator(".changes")).toContainText("schedule:clear-cache");
 });
 
 test("a bad or missing value has its message at its field, the others stay, and there is no answer", async ({ page }) => {
-  await page.goto("check.html?library=redisson&lease=45&outage=soon&guards=money");
+  await page.goto("check.html?library=redisson&lease=45&outage=soon&protects=money");
   await expect(list(page, "It guards")).toHaveAccessibleDescription(/data, effect or work/);
   await list(page, "It guards").selectOption("data");
   await expect(field(page, "Longest work")).toHaveAccessibleDescription(/Enter your longest work: 0 to 48h/);
@@ -97,11 +97,11 @@ test("a bad or missing value has its message at its field, the others stay, and 
   }
   await field(page, "Longest work").fill("2,5");
   await expect(headline(page)).toBeVisible();
-  await expect(page).toHaveURL(/\?library=redisson&lease=45&work=2\.5&outage=3&guards=data$/);
+  await expect(page).toHaveURL(/\?library=redisson&lease=45&work=2\.5&outage=3&protects=data$/);
 });
 
 test("typing does not wait for a slow answer, and an earlier answer is never the current one", async ({ page }) => {
-  await check(page, "library=client-go&guards=work");
+  await check(page, "library=client-go&protects=work");
   // The page sees no reply until it is let go.
   await page.evaluate(() => {
     const post = Worker.prototype.postMessage;
@@ -136,7 +136,7 @@ test("the form works before the worker has loaded, and a worker that fails is re
 
 test("a conflict has two ways out, and a number opens its run", async ({ page }) => {
   test.slow();
-  await check(page, "library=redisson&work=40&freeze=30&wait=20&guards=work");
+  await check(page, "library=redisson&work=40&pause=30&wait=20&protects=work");
   await expect(page.locator(".ways a")).toHaveCount(2);
   await page.locator(".ways a").first().click();
   await expect(page.locator(".changes")).toContainText("setLockWatchdogTimeout");
@@ -148,7 +148,7 @@ test("a conflict has two ways out, and a number opens its run", async ({ page })
 test("the old addresses of the reader's own lock, and the link among the options, open the check with that run's values", async ({ page }) => {
   for (const end of ["&ask=lease", "#own", "#which"]) {
     await page.goto(`./?service=redis&lease=60&pause=12&work=40${end}`);
-    await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&freeze=12$/);
+    await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&pause=12$/);
   }
   await open(page, "library=client-go&scenario=outage&pause=60");
   await page.getByRole("button", { name: "Options" }).click();

@@ -75,7 +75,7 @@ test("an attribute overrides the same key of the whole query, and a switch needs
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" mark></lock-simulator>`);
   const figure = new Figure(page);
   await figure.started();
-  await expect(figure.inside.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&mark=on&pause=3");
+  await expect(figure.inside.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&fence-reads=on&pause=3");
 });
 
 test("when attributes change, the frame shows another run and the page's history stays as it is", async ({ page, baseURL }) => {

@@ -57,7 +57,7 @@ test("a chapter can be chosen by name, its idea is the largest text, and there i
   await back.click();
   await expect(page).toHaveURL(/\?service=redlock$/);
   await back.click();
-  await expect(page).toHaveURL(/\?storage=fencing&mark=on&pause=5.2&again=on$/);
+  await expect(page).toHaveURL(/\?storage=fencing&fence-reads=on&pause=5.2&retry-work=on$/);
 });
 
 test("behind the veil, the page of a safe run and that of a fatal one are the same", async ({ page }) => {

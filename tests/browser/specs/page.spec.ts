@@ -281,7 +281,7 @@ test("options that are changed are named in the sentence, and can be undone toge
   await expect(page.locator("#simulator .tale small")).toContainText("There are 3 clients. A message takes 100 ms.");
   await page.getByRole("button", { name: "Options" }).click();
   await page.getByRole("checkbox", { name: "Clients stop when they learn that their lease is over" }).check();
-  await expect(page).toHaveURL(/\?obey=on&clients=3&latency=100$/);
+  await expect(page).toHaveURL(/\?abort=on&clients=3&latency=100$/);
   await page.getByRole("textbox", { name: "Work" }).fill("1,5");
   await page.keyboard.press("Enter");
   await expect(page.locator("#simulator .tale")).toContainText("The work takes 1.5 s.");

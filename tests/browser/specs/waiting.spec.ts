@@ -3,7 +3,7 @@ import { expect, type Page, test } from "@playwright/test";
 import { Figure, openHost, SCRIPT } from "../host";
 import { axe, complaints, holdBack, open, picture, says } from "../simulator";
 
-const LONG = "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&again=on";
+const LONG = "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
 const LARAVEL = "library=laravel&scenario=crash";
 const AT_WORK = "Working out this run …";
 
@@ -16,7 +16,7 @@ const sight = (page: Page) =>
     ...[".cap", ".why", ".bad .cap"].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
   ]);
 
-for (const link of ["pause=3", "storage=fencing&pause=5.2", "service=redlock&theme=dark", "scenario=check-pause&veil=on", "workload=cron&scenario=late", LARAVEL]) {
+for (const link of ["pause=3", "storage=fencing&pause=5.2", "service=redlock&theme=dark", "scenario=check-pause&client-view=on", "workload=cron&scenario=late", LARAVEL]) {
   test(`?${link} has its picture and its verdict before its controls, and they stay as they are`, async ({ page }) => {
     const letGo = await holdBack(page, "**/split_*.wasm");
     await page.goto(`./?${link}`);

@@ -96,7 +96,7 @@ fn every_run_has_the_lengths_of_its_report() {
         ("redisson#5698", "lease=30 work=300"),
         ("laravel#26213", "lease=10 clients=3"),
         ("redisson#3636", "lease=30"),
-        ("consul#9788", "lease=15 lockdelay=15 pause=120"),
+        ("consul#9788", "lease=15 lock-delay=15 pause=120"),
         ("etcd#9921", "work=20"),
     ] {
         for query in [incident(label).query, incident(label).remedy_query] {

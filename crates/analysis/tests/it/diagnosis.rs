@@ -92,9 +92,8 @@ fn two_faults_that_are_each_enough_are_both_named() {
 
 #[test]
 fn a_harmless_freeze_is_not_blamed_for_what_a_partition_did() {
-    let link =
-        "service=redis&renew=on&work=8&scenario=custom&faults=pause:A:1:0.1,cut:A-service:1.5:20";
-    assert_eq!(find_causes(link), ["cut:A-service:1.5:20"]);
+    let link = "service=redis&renew=on&work=8&scenario=custom&faults=pause:A:1:0.1,partition:A-service:1.5:20";
+    assert_eq!(find_causes(link), ["partition:A-service:1.5:20"]);
 }
 
 #[test]

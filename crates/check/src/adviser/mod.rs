@@ -8,9 +8,9 @@
 //! use locksim_check::adviser::{Verdict, advise};
 //! use locksim_check::query::CheckQuery;
 //!
-//! let (query, _) = CheckQuery::parse("library=redis-py&lease=30&work=40&guards=work");
+//! let (query, _) = CheckQuery::parse("library=redis-py&lease=30&work=40&protects=work");
 //! let proposed = advise(&query).proposed.expect("the needs do not conflict");
-//! assert_eq!(proposed.print(), "library=redis-py&lease=70&work=40&guards=work");
+//! assert_eq!(proposed.print(), "library=redis-py&lease=70&work=40&protects=work");
 //! assert_eq!(advise(&proposed).verdict(), Verdict::Keep);
 //! ```
 

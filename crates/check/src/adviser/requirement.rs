@@ -24,7 +24,7 @@ keyword_enum! {
         /// A late timer does not do a job again.
         Skew = "skew",
         /// A freeze neither costs the lock, nor makes a timer too late.
-        Pause = "freeze",
+        Pause = "pause",
         /// An outage does not cost the lock.
         Outage = "outage",
         /// The work goes on soon enough after a crash.

@@ -8,6 +8,7 @@ mod setting;
 use locksim_model::{
     Duration, FaultKind, OutageMode, ServiceKind, StorageCheckKind, StorageGuarantee, WorkloadKind,
 };
+use locksim_params::alias::Scope;
 use locksim_params::library::{LibraryId, SymptomId};
 use locksim_params::schema::{self, KEYS};
 use locksim_params::{
@@ -19,7 +20,7 @@ pub use requirements::{RequirementKey, Requirements};
 pub use setting::{Setting, differs_from_default, is_configurable, relevant_settings};
 
 /// The key for [`Needs::protects`].
-pub const PROTECTS_KEY: &str = "guards";
+pub const PROTECTS_KEY: &str = "protects";
 
 /// The key for [`CheckQuery::symptom`].
 const SYMPTOM_KEY: &str = "symptom";
@@ -97,13 +98,14 @@ impl CheckQuery {
         );
         let (mut requirements, mut symptom) = (Requirements::default(), None);
         for (name, value) in pairs().filter(|(name, value)| !name.is_empty() || !value.is_empty()) {
+            let current = Scope::Requirement.canonical(Scope::Key.canonical(&name));
             let mut keys = lock_keys().chain([&schema::LIBRARY, &schema::THEME]);
-            if let Some(key) = keys.find(|key| key.name == name) {
+            if let Some(key) = keys.find(|key| key.name == current) {
                 reader.parse_key(key, &value);
-            } else if let Some(length) = RequirementKey::from_keyword(&name) {
+            } else if let Some(length) = RequirementKey::from_keyword(current) {
                 let read = reader.parse_extra_key(length.keyword(), &RequirementKey::KIND, &value);
                 requirements = requirements.with(length, read.and_then(Value::duration));
-            } else if name == PROTECTS_KEY {
+            } else if current == PROTECTS_KEY {
                 let read = reader.parse_extra_key(
                     PROTECTS_KEY,
                     &ValueKind::Choice(Resource::KEYWORDS),

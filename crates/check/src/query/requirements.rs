@@ -10,7 +10,7 @@ keyword_enum! {
         /// The longest work under the lock.
         Work = "work",
         /// The longest stall of the process.
-        Pause = "freeze",
+        Pause = "pause",
         /// How far the timers of a job can differ.
         Skew = "skew",
         /// How long the lock service can be away.

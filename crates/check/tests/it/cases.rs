@@ -36,7 +36,7 @@ fn assert_says(link: &str, parts: &[&str]) {
 
 #[test]
 fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_watchdog() {
-    let link = "library=redisson&renew=off&lease=10&work=25&guards=effect";
+    let link = "library=redisson&renew=off&lease=10&work=25&protects=effect";
     assert_eq!(changes(link), "storage=idempotent&lease=30&renew=on");
     let trial = Trace::of(*advice(link).evidence.setup());
     assert!(trial.setup.faults.is_empty() && trial.outcome.lost_updates > 0);
@@ -55,7 +55,7 @@ fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_w
 
 #[test]
 fn the_watchdog_of_redisson_is_kept_for_a_freeze_of_12_seconds() {
-    let link = "library=redisson&work=40&freeze=12&guards=work";
+    let link = "library=redisson&work=40&pause=12&protects=work";
     assert_eq!(advice(link).verdict(), Verdict::Keep);
     // Its timers are late, so it is not quite two thirds of 30 s.
     assert_eq!(reached(link, Requirement::Pause), millis(18_700));
@@ -63,7 +63,7 @@ fn the_watchdog_of_redisson_is_kept_for_a_freeze_of_12_seconds() {
 
 #[test]
 fn a_stuck_task_of_laravel_gets_two_minutes_and_one_server_and_is_freed() {
-    let link = "library=laravel&every=5m&work=40&guards=work";
+    let link = "library=laravel&every=5m&work=40&protects=work";
     assert_eq!(changes(link), "lease=120&once=on");
     assert_says(
         link,
@@ -79,14 +79,14 @@ fn a_stuck_task_of_laravel_gets_two_minutes_and_one_server_and_is_freed() {
 
 #[test]
 fn a_job_of_20_minutes_gets_35_and_a_minimum_hold_and_the_clock_of_the_database() {
-    let link = "library=shedlock&every=24h&work=20m&guards=work";
-    assert_eq!(changes(link), "lease=35m&hold=20&dbtime=on");
+    let link = "library=shedlock&every=24h&work=20m&protects=work";
+    assert_eq!(changes(link), "lease=35m&hold=20&db-time=on");
     assert_says(link, &["PT10M", "PT35M", "PT20S", ".usingDbTime()"]);
 }
 
 #[test]
 fn a_lock_of_redis_py_gets_a_timeout_because_the_wait_after_a_crash_is_endless() {
-    let link = "library=redis-py&work=40&guards=work";
+    let link = "library=redis-py&work=40&protects=work";
     assert_eq!(
         (advice(link).reason, changes(link).as_str()),
         (Reason::Unmet(Requirement::FailoverTime), "lease=70")
@@ -96,8 +96,8 @@ fn a_lock_of_redis_py_gets_a_timeout_because_the_wait_after_a_crash_is_endless()
 
 #[test]
 fn a_freeze_of_30_seconds_needs_a_longer_session_than_zookeeper_grants() {
-    let link = "library=curator&work=40&freeze=30&guards=work";
-    assert_eq!(changes(link), "lease=75&maxsession=75");
+    let link = "library=curator&work=40&pause=30&protects=work";
+    assert_eq!(changes(link), "lease=75&max-session=75");
     assert_says(
         link,
         &["cuts your session to 40 s", "sessionTimeoutMs(75000)", "maxSessionTimeout: 75000 ms"],
@@ -106,7 +106,7 @@ fn a_freeze_of_30_seconds_needs_a_longer_session_than_zookeeper_grants() {
 
 #[test]
 fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_hang_or_not() {
-    let link = "library=client-go&outage=60&guards=work";
+    let link = "library=client-go&outage=60&protects=work";
     // A request that hangs uses up half of the deadline.
     assert_eq!(changes(link), "lease=190&deadline=180");
     assert_says(link, &["Each rollout costs that wait too, unless you set ReleaseOnCancel"]);
@@ -127,7 +127,7 @@ fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_han
 
 #[test]
 fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
-    let advice = advice("library=client-go&outage=60&wait=60&guards=work");
+    let advice = advice("library=client-go&outage=60&wait=60&protects=work");
     assert_eq!((advice.verdict(), advice.proposed), (Verdict::Conflict, None));
     let conflict = advice.conflict.expect("there is one");
     assert_eq!(
@@ -147,7 +147,7 @@ fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
 
 #[test]
 fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
-    let advice = advice("library=client-go&lease=60&deadline=55&interval=10&guards=work");
+    let advice = advice("library=client-go&lease=60&deadline=55&interval=10&protects=work");
     assert_eq!(
         (advice.verdict(), advice.reason),
         (Verdict::Change, Reason::Unmet(Requirement::Partition))
@@ -161,7 +161,7 @@ fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
 
 #[test]
 fn patroni_takes_the_room_that_the_wait_leaves_and_says_so_and_names_failsafe_mode() {
-    let link = "library=patroni&outage=15&wait=60&guards=work";
+    let link = "library=patroni&outage=15&wait=60&protects=work";
     assert_eq!(changes(link), "lease=56&deadline=23");
     assert_says(
         link,
@@ -186,10 +186,13 @@ fn data_in_the_database_of_the_lock_needs_no_lock() {
 fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
     for (link, change) in [
         ("service=etcd&lease=30&work=1", "storage=conditional"),
-        ("service=etcd&lease=30&work=1&storage=fencing", "mark=on"),
-        ("service=redis&lease=30&work=1&token=incr&storage=fencing&mark=on", "storage=conditional"),
-        ("library=shedlock&work=1&hold=30&dbtime=on", "storage=idempotent"),
-        ("library=client-go&guards=effect", "storage=idempotent"),
+        ("service=etcd&lease=30&work=1&storage=fencing", "fence-reads=on"),
+        (
+            "service=redis&lease=30&work=1&token=incr&storage=fencing&fence-reads=on",
+            "storage=conditional",
+        ),
+        ("library=shedlock&work=1&hold=30&db-time=on", "storage=idempotent"),
+        ("library=client-go&protects=effect", "storage=idempotent"),
     ] {
         let advice = advice(link);
         assert_eq!(
@@ -213,7 +216,7 @@ fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
 #[test]
 fn a_late_notice_of_etcd_fails_no_need_and_is_a_risk_with_its_length() {
     for lock in ["library=etcd", "service=etcd&lease=15"] {
-        let advice = advice(&format!("{lock}&workload=leader&guards=work"));
+        let advice = advice(&format!("{lock}&workload=leader&protects=work"));
         assert_eq!(advice.verdict(), Verdict::Keep);
         assert!(
             advice
@@ -228,8 +231,8 @@ fn a_late_notice_of_etcd_fails_no_need_and_is_a_risk_with_its_length() {
 fn a_leader_whose_library_warns_it_much_too_late_has_to_stop_by_its_own_clock() {
     for service in ["zookeeper", "consul", "chubby"] {
         assert_eq!(
-            changes(&format!("service={service}&workload=leader&lease=30&guards=work")),
-            "obey=on"
+            changes(&format!("service={service}&workload=leader&lease=30&protects=work")),
+            "abort=on"
         );
     }
     // That would stop it in any outage.
@@ -251,7 +254,9 @@ fn the_proposal_lets_a_leader_that_is_cut_off_stop_before_the_next_one_leads() {
         let lock = *proposed(&format!("library=client-go&{link}")).params();
         let after_renewal = lock.interval.unwrap_or_default() + millis(200);
         let Params { scenario, faults, .. } =
-            Query::parse(&format!("scenario=custom&faults=cut:A-service:{after_renewal}")).0.params;
+            Query::parse(&format!("scenario=custom&faults=partition:A-service:{after_renewal}"))
+                .0
+                .params;
         for seed in 0..30 {
             assert!(
                 run(Params { scenario, faults, seed, ..lock }).outcome.work_overlap.is_zero(),
@@ -277,7 +282,7 @@ fn renewal_is_proposed_where_the_documentation_prefers_it_or_the_wait_demands_it
     assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), RenewalChoice::Off);
     // node-redlock prefers it too, but renews too late for any freeze.
     assert_eq!(
-        proposed("library=node-redlock&work=20&freeze=0").params().renewal(),
+        proposed("library=node-redlock&work=20&pause=0").params().renewal(),
         RenewalChoice::On
     );
     assert!(proposed("library=node-redlock&work=20").setup().granted_lease() >= seconds(38));
@@ -307,7 +312,7 @@ fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
 
 #[test]
 fn settings_with_too_many_renewals_to_try_are_not_said_to_hold() {
-    let advice = advice("service=kubernetes&lease=48h&interval=0.1&guards=work");
+    let advice = advice("service=kubernetes&lease=48h&interval=0.1&protects=work");
     assert_ne!(advice.verdict(), Verdict::Keep);
     assert_eq!(
         advice.assessment(Requirement::Pause).map(|it| it.current.limit.duration),
@@ -335,7 +340,7 @@ fn the_button_below_a_run_has_the_numbers_of_the_check() {
 fn the_settings_for_a_run_that_goes_wrong_mend_it() {
     for link in [
         "library=client-go&scenario=outage&pause=60",
-        "library=client-go&scenario=outage&pause=60&down=refuse",
+        "library=client-go&scenario=outage&pause=60&outage-mode=refuse",
         "library=client-go&pause=20",
         "library=shedlock&scenario=late&pause=3m&every=24h&lease=2h",
         "library=redis-py&lease=30&work=40",
@@ -372,7 +377,7 @@ fn in_the_plot_a_longer_lease_survives_more_and_waits_longer() {
 
 #[test]
 fn a_proposal_that_is_checked_again_has_no_steps_and_the_same_code() {
-    let first = advice("library=redisson&renew=off&lease=10&work=25&guards=effect");
+    let first = advice("library=redisson&renew=off&lease=10&work=25&protects=effect");
     let second = Report::of(&advise(&first.proposed.expect("there is one")));
     assert_eq!(
         (second.recommendations, second.example_code),
@@ -383,7 +388,7 @@ fn a_proposal_that_is_checked_again_has_no_steps_and_the_same_code() {
 #[test]
 fn the_timeout_of_the_row_lock_covers_the_work_and_the_freeze() {
     assert_says(
-        "service=postgres&work=60&freeze=60",
+        "service=postgres&work=60&pause=60",
         &["idle_in_transaction_session_timeout = '180s'"],
     );
 }
@@ -405,13 +410,16 @@ fn a_longer_wait_as_a_way_out_is_no_longer_than_it_has_to_be() {
 
 #[test]
 fn lengths_that_are_long_enough_stay_when_something_else_changes() {
-    assert_eq!(changes("library=curator&workload=cron&work=10&guards=work"), "hold=15");
-    assert_eq!(changes("service=postgres&workload=leader&keepalive=5&guards=work"), "keepalive=15");
+    assert_eq!(changes("library=curator&workload=cron&work=10&protects=work"), "hold=15");
+    assert_eq!(
+        changes("service=postgres&workload=leader&keepalive=5&protects=work"),
+        "keepalive=15"
+    );
 }
 
 #[test]
 fn an_outage_can_find_a_third_of_the_session_used_up_by_a_wait() {
-    let limit = advice("library=etcd&work=45&outage=10m&guards=work")
+    let limit = advice("library=etcd&work=45&outage=10m&protects=work")
         .assessment(Requirement::Outage)
         .expect("it counts")
         .current;
@@ -420,7 +428,7 @@ fn an_outage_can_find_a_third_of_the_session_used_up_by_a_wait() {
 
 #[test]
 fn a_waiter_with_the_proposed_tries_outlasts_a_crash_and_an_outage_that_swallows_the_release() {
-    let lock = *proposed("library=redsync&lease=100&work=10&outage=5&guards=work").params();
+    let lock = *proposed("library=redsync&lease=100&work=10&outage=5&protects=work").params();
     for fault in ["crash:A:9", "refuse:service:9:5"] {
         let Params { scenario, faults, .. } =
             Query::parse(&format!("scenario=custom&faults={fault}")).0.params;
@@ -431,11 +439,11 @@ fn a_waiter_with_the_proposed_tries_outlasts_a_crash_and_an_outage_that_swallows
 #[test]
 fn the_answer_warns_of_a_renewal_that_no_outage_may_touch_and_of_an_unsafe_setting_that_is_kept() {
     assert_says(
-        "library=shedlock&work=5m&every=60&guards=work",
+        "library=shedlock&work=5m&every=60&protects=work",
         &["KeepAliveLockProvider", "Any outage during a renewal"],
     );
     assert_says(
-        "service=redis&work=5&lease=30&release=naive&guards=work",
+        "service=redis&work=5&lease=30&release=naive&protects=work",
         &["Your settings hold", "only if it is still your own"],
     );
 }

@@ -37,7 +37,8 @@ fn a_kubernetes_leader_gets_fencing_for_a_pause_and_a_longer_deadline_for_an_out
 
 #[test]
 fn after_hours_of_waiting_for_a_dead_host_the_page_offers_a_shorter_keepalive() {
-    let trace = run_query("service=postgres&scenario=custom&faults=crash:A:0.3,cut:A-service:0.3");
+    let trace =
+        run_query("service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3");
     assert_eq!(remedy(&trace).keepalive, seconds(55));
 }
 

@@ -27,8 +27,8 @@ fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
             .contains("redis with library=redisson")
     );
     for (wrong, key, allowed) in [
-        ("freeze=soon", "freeze", "0 to 48h"),
-        ("guards=money", "guards", "data, effect or work"),
+        ("pause=soon", "pause", "0 to 48h"),
+        ("protects=money", "protects", "data, effect or work"),
         ("lease=0", "lease", "0.5 to 48h"),
         ("storage=fencing", "storage", "no fencing token"),
     ] {
@@ -97,12 +97,12 @@ fn every_field_takes_its_own_value_and_its_choices_and_explains_nonsense() {
 #[test]
 fn another_library_keeps_what_the_reader_said_about_their_own_system() {
     let before = query(
-        "library=shedlock&lease=2h&every=5m&storage=idempotent&latency=50&work=40&freeze=9&skew=2&outage=3&wait=1h&guards=effect",
+        "library=shedlock&lease=2h&every=5m&storage=idempotent&latency=50&work=40&pause=9&skew=2&outage=3&wait=1h&protects=effect",
     );
     let after = FormField::Lock.apply_input("laravel", &before).expect("it is a library");
     assert_eq!(
         after.print(),
-        "library=laravel&storage=idempotent&every=300&latency=50&work=40&freeze=9&skew=2&outage=3&wait=1h&guards=effect"
+        "library=laravel&storage=idempotent&every=300&latency=50&work=40&pause=9&skew=2&outage=3&wait=1h&protects=effect"
     );
     let job = FormField::Lock.apply_input("redis-py", &before).expect("it is a library");
     assert_eq!((job.lock.workload, job.lock.every), (before.lock.workload, before.lock.every));
@@ -141,7 +141,7 @@ fn each_known_message_in_a_line_of_a_log_leads_to_its_library_and_its_symptom() 
     }
     assert_eq!(
         found("error: leader election lost").1,
-        ["library=client-go&work=3&guards=work&symptom=leader-election-lost"]
+        ["library=client-go&work=3&protects=work&symptom=leader-election-lost"]
     );
 }
 
@@ -175,7 +175,7 @@ fn the_numbers_of_the_reader_tell_the_causes_of_a_message_apart() {
             .collect::<Vec<_>>()
     };
     assert_eq!(fitting("renew=off&lease=10"), ["work"]);
-    assert_eq!(fitting("freeze=40"), ["freeze"]);
+    assert_eq!(fitting("pause=40"), ["pause"]);
     assert_eq!(fitting("outage=40"), ["outage"]);
 }
 
@@ -184,11 +184,18 @@ fn a_symptom_begins_with_its_commonest_cause_and_is_not_answered_without_its_len
     let lease_time = found("attempt to unlock lock, not locked by current thread").1;
     assert_eq!(lease_time, ["library=redisson&renew=off&work=3&symptom=lock-not-owned"]);
     let described = found("My Laravel task has not run since the deployment").1;
-    assert_eq!(described[0], "library=laravel&work=3&guards=work&symptom=job-stopped");
+    assert_eq!(described[0], "library=laravel&work=3&protects=work&symptom=job-stopped");
     let missing = |link| MissingInput::of(&query(link)).map(|it| it.key);
     assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(RequirementKey::Outage));
     assert_eq!(
         (missing("library=patroni"), missing("library=patroni&outage=0&symptom=primary-demoted")),
         (None, None)
     );
+}
+
+#[test]
+fn old_spelling_parses_like_current_spelling() {
+    let (query, notices) = CheckQuery::parse("library=shedlock&dbtime=on&freeze=9&guards=work");
+    assert_eq!(notices, []);
+    assert_eq!(query.print(), "library=shedlock&db-time=on&pause=9&protects=work");
 }

@@ -12,7 +12,7 @@ use crate::support::proposed;
 #[test]
 fn the_advice_for_client_go_leaves_room_for_a_release_that_hangs() {
     let params = *proposed("library=client-go&shutdown=release&outage=60").params();
-    let faults = parse_query("scenario=custom&faults=cut:A-service:1").params;
+    let faults = parse_query("scenario=custom&faults=partition:A-service:1").params;
     let cut = run(Params { scenario: faults.scenario, faults: faults.faults, ..params });
     assert_eq!(cut.outcome.work_overlap, Duration::ZERO);
 }

@@ -12,7 +12,7 @@ fn checked(link: &str) -> (Option<i32>, Value) {
 #[test]
 fn it_ends_with_0_for_keep_and_with_1_otherwise_and_its_links_lead_on() {
     let (code, change) =
-        checked("https://example.org/check.html?library=redis-py&lease=30&work=40&guards=work");
+        checked("https://example.org/check.html?library=redis-py&lease=30&work=40&protects=work");
     assert_eq!((code, &change["verdict"]), (Some(1), &json!("change")));
     assert_eq!(
         change["changes"],
@@ -33,7 +33,7 @@ fn it_ends_with_0_for_keep_and_with_1_otherwise_and_its_links_lead_on() {
     }
     let (code, keep) = checked(change["proposed"].as_str().expect("a link"));
     assert_eq!((code, &keep["verdict"], &keep["changes"]), (Some(0), &json!("keep"), &json!([])));
-    let (code, conflict) = checked("library=redisson&work=40&freeze=30&wait=10");
+    let (code, conflict) = checked("library=redisson&work=40&pause=30&wait=10");
     assert_eq!((code, &conflict["verdict"]), (Some(1), &json!("conflict")));
     assert!(["proposed", "run", "code"].iter().all(|key| conflict[key].is_null()));
 }
@@ -53,9 +53,9 @@ fn a_bad_or_incomplete_link_ends_with_2_and_says_what_is_allowed() {
 #[test]
 fn the_text_has_the_whole_answer() {
     let links = [
-        "library=laravel&every=5m&work=40&guards=work",
-        "library=patroni&outage=15&wait=60&guards=work",
-        "library=redisson&work=40&freeze=30&wait=10",
+        "library=laravel&every=5m&work=40&protects=work",
+        "library=patroni&outage=15&wait=60&protects=work",
+        "library=redisson&work=40&pause=30&wait=10",
     ];
     let answers =
         links.map(|link| format!("===== {link}\n{}", text(&locksim("check", &[link]).stdout)));

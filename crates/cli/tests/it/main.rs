@@ -55,7 +55,7 @@ fn a_closed_pipe_is_no_error() {
 fn each_limit_has_a_witness_and_a_number_or_a_reason() {
     let usual = json("limits", &[]);
     assert!(usual["lease"].is_null() && usual["settings"].is_null(), "it gives no advice");
-    for key in ["freeze", "takeover"] {
+    for key in ["pause", "takeover"] {
         let witness = usual[key]["witness"].as_str().expect("a link");
         assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
     }
@@ -64,7 +64,7 @@ fn each_limit_has_a_witness_and_a_number_or_a_reason() {
         9_500_000
     );
     let slow = json("limits", &["service=redis&work=48h&latency=5000"]);
-    for (key, why) in [("freeze", "impossible"), ("takeover", "unbounded")] {
+    for (key, why) in [("pause", "impossible"), ("takeover", "unbounded")] {
         assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &why.into()));
     }
 }
@@ -74,7 +74,7 @@ fn grading_gives_each_name_a_row_and_says_why_a_link_does_not_count() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
     let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
     let others =
-        b"exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&obey=on\n";
+        b"exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&abort=on\n";
     std::fs::write(file, [solved.as_bytes(), others].concat()).expect("it can be written");
     let output = locksim("grade", &[file]);
     let lines: Vec<&str> = text(&output.stdout).lines().collect();
@@ -93,4 +93,17 @@ fn grading_gives_each_name_a_row_and_says_why_a_link_does_not_count() {
     assert!(printed("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
     assert!(text(&locksim("grade", &[file, "--exercises", "1,14"]).stderr).contains("1 to 13"));
     assert!(text(&locksim("grade", &["nowhere"]).stderr).contains("cannot read nowhere"));
+}
+
+#[test]
+fn separate_arguments_mean_the_same_as_one_query() {
+    for command in ["run", "limits", "check"] {
+        let joined = locksim(command, &["service=redis&lease=60&work=4"]);
+        assert!(!joined.stdout.is_empty(), "{command}");
+        assert_eq!(locksim(command, &["service=redis", "lease=60", "work=4"]), joined);
+        assert_eq!(
+            locksim(command, &["https://a.example/?service=redis&lease=60", "work=4"]),
+            joined
+        );
+    }
 }

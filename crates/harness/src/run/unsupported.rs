@@ -33,7 +33,7 @@ pub fn unsupported_setting(resolved: Resolved) -> Option<&'static str> {
     } else if params.renewal() == RenewalChoice::DuringWork && params.work >= params.lease / 3 {
         Some("renewals that stop at the write")
     } else if params.retry_work {
-        Some("again=on")
+        Some("retry-work=on")
     } else if params.clock != ClockAdjustment::Step {
         Some("clock=slew")
     } else if params.jitter != Duration::ZERO {

@@ -20,7 +20,7 @@ fn two_holders(trace: &Trace) -> bool {
 
 #[test]
 fn a_lock_delay_longer_than_the_rest_of_the_pause_makes_b_wait_until_a_has_written() {
-    let trace = run_query("service=chubby&lockdelay=10");
+    let trace = run_query("service=chubby&lock-delay=10");
     let (held_back, until) = (lock_end_time(&trace, A, LockEndReason::Expired), at_millis(15_020));
     assert_eq!((held_back, granted(&trace, B)), (at_millis(5_020), until));
     assert!(has_event(&trace, |kind| kind == EventKind::LockDelayBegan { until }));
@@ -42,9 +42,9 @@ fn a_lock_delay_longer_than_the_rest_of_the_pause_makes_b_wait_until_a_has_writt
 
 #[test]
 fn chubby_refuses_a_late_write_that_the_latest_sequencer_seen_lets_through() {
-    let observed = run_query("service=chubby&lockdelay=10&storage=fencing");
+    let observed = run_query("service=chubby&lock-delay=10&storage=fencing");
     assert_eq!(write_results(&observed), [(A, true), (B, true)]);
-    let checked = run_query("service=chubby&lockdelay=10&storage=fencing&sequencer=checked");
+    let checked = run_query("service=chubby&lock-delay=10&storage=fencing&sequencer=checked");
     assert_eq!(write_results(&checked), [(A, false), (B, true)]);
     assert!(has_event(&checked, |kind| {
         matches!(kind, EventKind::WriteRejected { reason: RejectReason::InvalidSequencer, .. })
@@ -55,7 +55,7 @@ fn chubby_refuses_a_late_write_that_the_latest_sequencer_seen_lets_through() {
 
 #[test]
 fn a_lock_that_is_given_back_is_free_at_once_in_spite_of_the_lock_delay() {
-    let trace = run_query("service=chubby&lockdelay=60&scenario=normal");
+    let trace = run_query("service=chubby&lock-delay=60&scenario=normal");
     assert_eq!(granted(&trace, B), lock_end_time(&trace, A, LockEndReason::Released));
     assert!(!has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })));
     assert_eq!(trace.events, run_query("service=chubby&scenario=normal").events);
@@ -63,7 +63,7 @@ fn a_lock_that_is_given_back_is_free_at_once_in_spite_of_the_lock_delay() {
 
 #[test]
 fn the_lock_delay_comes_on_top_of_the_lease_after_a_crash() {
-    for (link, free) in [("", 5_020), ("&lockdelay=7.5", 12_520), ("&lockdelay=60", 65_020)] {
+    for (link, free) in [("", 5_020), ("&lock-delay=7.5", 12_520), ("&lock-delay=60", 65_020)] {
         let trace = run_query(&["service=chubby&scenario=crash", link].concat());
         assert_eq!(granted(&trace, B), at_millis(free), "{link}");
         assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe), "{link}");
@@ -73,7 +73,7 @@ fn the_lock_delay_comes_on_top_of_the_lease_after_a_crash() {
 #[test]
 fn a_waiter_whose_session_ends_leaves_no_lock_delay_behind() {
     let trace = run_query(
-        "service=chubby&lockdelay=30&scenario=custom&clients=3&work=9&renew=on&faults=crash:B:1",
+        "service=chubby&lock-delay=30&scenario=custom&clients=3&work=9&renew=on&faults=crash:B:1",
     );
     assert!(!has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })));
     assert_eq!(trace.outcome.waiting, []);
@@ -113,7 +113,7 @@ fn a_holder_out_of_touch_is_in_jeopardy_when_its_own_lease_is_over_before_the_ma
                 EventKind::Partitioned { .. }
             )) + seconds(5)
     );
-    let obeys = run_query("service=chubby&scenario=partition&obey=on");
+    let obeys = run_query("service=chubby&scenario=partition&abort=on");
     assert_eq!(write_results(&obeys), [(B, true)]);
     assert_eq!(final_outcome(&obeys), (Some(B), OutcomeClass::Safe));
     assert_eq!(obeys.outcome.belief_overlap, seconds(0));
@@ -122,7 +122,7 @@ fn a_holder_out_of_touch_is_in_jeopardy_when_its_own_lease_is_over_before_the_ma
 /// A renews and works for 100 s, and cannot reach Chubby for `length` seconds of that.
 fn cut_for(length: u64) -> SimulatedRun {
     run_query(&format!(
-        "service=chubby&scenario=custom&work=100&renew=on&faults=cut:A-service:2:{length}"
+        "service=chubby&scenario=custom&work=100&renew=on&faults=partition:A-service:2:{length}"
     ))
 }
 
@@ -156,7 +156,7 @@ fn within_the_grace_the_next_answer_tells_whether_the_session_still_lives() {
     }
     // In between: it was in jeopardy, but the master changed meanwhile and gave it more time.
     let trace = run_query(
-        "service=chubby&scenario=custom&work=30&renew=on&faults=cut:A-service:2:6,\
+        "service=chubby&scenario=custom&work=30&renew=on&faults=partition:A-service:2:6,\
          failover:service:5",
     );
     let back = when(&trace, A, EventKind::SessionResumed);

@@ -161,7 +161,7 @@ fn a_client_of_redis_whose_clock_is_set_back_thinks_that_its_old_lease_is_valid(
 #[test]
 fn a_client_that_obeys_stops_when_its_own_clock_says_that_the_lease_is_over() {
     let stops = |faults: &str| {
-        let link = format!("service=redis&scenario=custom&obey=on&work=9&faults={faults}");
+        let link = format!("service=redis&scenario=custom&abort=on&work=9&faults={faults}");
         let trace = run_query(&link);
         let stopped = |kind| kind == EventKind::Aborted { reason: AbortReason::LockLost };
         has_event(&trace, stopped)

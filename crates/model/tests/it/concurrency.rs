@@ -37,7 +37,7 @@ fn two_leaders_are_a_harm_though_neither_writes_meanwhile() {
 
 #[test]
 fn a_leader_that_stops_as_it_wakes_has_not_worked_beside_the_next_one() {
-    let outcome = run_query("workload=leader&obey=on&work=3&pause=20").trace.outcome;
+    let outcome = run_query("workload=leader&abort=on&work=3&pause=20").trace.outcome;
     assert!(!outcome.belief_overlap.is_zero());
     assert_eq!((outcome.work_overlap, outcome.class()), (Duration::ZERO, Safe));
 }

@@ -90,7 +90,7 @@ fn a_leader_that_keeps_its_lock_on_a_slow_network_or_with_rare_renewals_comes_to
 fn a_leader_goes_on_writing_in_the_scenario_of_a_partition() {
     let scenario =
         run_query("service=zookeeper&lease=60&workload=leader&scenario=partition&pause=100");
-    let custom = "service=zookeeper&lease=60&workload=leader&scenario=custom&faults=cut:A-service:work~2:100";
+    let custom = "service=zookeeper&lease=60&workload=leader&scenario=custom&faults=partition:A-service:work~2:100";
     assert_eq!(scenario.events, run_query(custom).events);
     assert_eq!(scenario.outcome.class(), OutcomeClass::Corrupted);
 }

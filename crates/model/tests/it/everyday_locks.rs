@@ -75,8 +75,8 @@ fn a_frozen_client_keeps_its_advisory_lock_for_a_day() {
 fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its_host() {
     for (faults, free) in [
         ("crash:A:0.3", 320),
-        ("crash:A:0.3,cut:A-service:0.3", 7_875_300),
-        ("crash:A:0.3,cut:A-service:0.3&keepalive=30", 30_300),
+        ("crash:A:0.3,partition:A-service:0.3", 7_875_300),
+        ("crash:A:0.3,partition:A-service:0.3&keepalive=30", 30_300),
     ] {
         let trace = advisory(&format!("scenario=custom&faults={faults}"));
         assert_eq!(
@@ -127,7 +127,7 @@ fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
 fn the_clock_of_the_database_mends_the_expiry_of_shedlock_but_not_a_late_timer() {
     let skewed = scheduled("lease=2m&faults=jump:B:0:3m");
     assert_eq!(skewed.outcome.class(), Duplicated);
-    let late = |more| scheduled(&format!("lease=5m&starts=0,3m&dbtime=on&{more}")).outcome.class();
+    let late = |more| scheduled(&format!("lease=5m&starts=0,3m&db-time=on&{more}")).outcome.class();
     assert_eq!(["", "hold=4m", "storage=idempotent"].map(late), [Duplicated, Safe, Protected]);
 }
 

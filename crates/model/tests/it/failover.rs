@@ -87,7 +87,7 @@ fn a_failover_of_redis_gives_the_lock_to_two_clients() {
 
 #[test]
 fn after_a_failover_the_counter_of_redis_gives_both_clients_the_same_token() {
-    for mark in ["", "&mark=on"] {
+    for mark in ["", "&fence-reads=on"] {
         let trace =
             run_query(&format!("service=redis&scenario=failover&token=incr&storage=fencing{mark}"));
         assert_eq!(first_acquisition(&trace, A).1, Some(Token::FIRST));
@@ -129,7 +129,7 @@ fn without_a_failover_tokens_from_a_counter_are_as_good_as_others() {
 #[test]
 fn a_lock_delay_goes_on_through_a_failover() {
     let trace = run_query(
-        "service=chubby&lockdelay=5&scenario=custom&faults=crash:A:0.3,failover:service:9.5",
+        "service=chubby&lock-delay=5&scenario=custom&faults=crash:A:0.3,failover:service:9.5",
     );
     // The session ends at 5.02 s and the delay would at 10.02 s, when there is no leader.
     assert!(

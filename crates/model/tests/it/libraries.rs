@@ -16,7 +16,7 @@ fn survives_freeze(link: &str, length: Duration) -> bool {
 
 #[test]
 fn with_release_on_cancel_client_go_leads_on_while_its_release_hangs() {
-    let cut = "library=client-go&lease=66&deadline=61&scenario=custom&faults=cut:A-service:1";
+    let cut = "library=client-go&lease=66&deadline=61&scenario=custom&faults=partition:A-service:1";
     let stops = |link: &str| {
         first_event_time(&run_query(link), |it| matches!(it.kind, EventKind::Aborted { .. }))
     };
@@ -24,7 +24,7 @@ fn with_release_on_cancel_client_go_leads_on_while_its_release_hangs() {
     assert_eq!(stops(&releasing).since(stops(cut)), millis(30_500));
     assert!(run_query(cut).outcome.work_overlap.is_zero());
     assert!(run_query(&releasing).outcome.work_overlap > seconds(20));
-    let refused = "library=client-go&scenario=outage&down=refuse&pause=30";
+    let refused = "library=client-go&scenario=outage&outage-mode=refuse&pause=30";
     assert!(stops(&format!("{refused}&shutdown=release")).since(stops(refused)) < millis(100));
 }
 
@@ -87,7 +87,7 @@ fn a_leader_latch_stops_in_a_failover_and_then_leads_again() {
 
 #[test]
 fn a_waiter_of_curator_queues_again_when_its_session_has_ended() {
-    let link = "lease=4&work=20&scenario=custom&faults=cut:B-service:1:10";
+    let link = "lease=4&work=20&scenario=custom&faults=partition:B-service:1:10";
     assert_eq!(run_query(&format!("library=curator&{link}")).outcome.accepted, 2);
     assert_eq!(run_query(&format!("service=zookeeper&{link}")).outcome.accepted, 1);
 }
@@ -96,13 +96,12 @@ fn a_waiter_of_curator_queues_again_when_its_session_has_ended() {
 fn max_session_timeout_allows_a_longer_session_without_a_longer_tick() {
     let granted = |link| parse_query(link).run().setup().granted_lease();
     assert_eq!(granted("library=curator&lease=70"), seconds(40));
-    assert_eq!(granted("library=curator&lease=70&maxsession=70"), seconds(70));
+    assert_eq!(granted("library=curator&lease=70&max-session=70"), seconds(70));
 }
 
 #[test]
 fn campaign_alone_elects_a_leader_without_a_key() {
-    let link =
-        "library=etcd&workload=leader&lease=15&scenario=custom&faults=cut:B-service:1:20,stop:A:30";
+    let link = "library=etcd&workload=leader&lease=15&scenario=custom&faults=partition:B-service:1:20,stop:A:30";
     assert!(run_query(&format!("{link}&recheck=off")).outcome.late_accepted > 0);
     assert_eq!(run_query(link).outcome.late_accepted, 0);
 }

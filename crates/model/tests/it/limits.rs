@@ -21,14 +21,14 @@ use crate::support::search_bases;
 /// Random locks, and rare ones whose limits were once too generous, or took minutes.
 fn locks() -> impl Iterator<Item = Resolved> {
     let rare = [
-        "renew=work&check=on&obey=on&latency=276&jitter=21",
+        "renew=work&check=on&abort=on&latency=276&jitter=21",
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
         "lease=120&renew=off&latency=2420&jitter=3931",
-        "workload=leader&lease=1.5&obey=on&again=on&work=3&interval=2.1&deadline=0.35&jitter=250",
+        "workload=leader&lease=1.5&abort=on&retry-work=on&work=3&interval=2.1&deadline=0.35&jitter=250",
         "service=chubby&renew=on&latency=1765.978&jitter=92",
-        "service=consul&renew=on&check=on&latency=1994.765&jitter=979.361&lockdelay=0",
+        "service=consul&renew=on&check=on&latency=1994.765&jitter=979.361&lock-delay=0",
         "lease=2&renew=work&check=on&work=2.553&hold=2&unlock=early&latency=250",
-        "lease=3.176&obey=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
+        "lease=3.176&abort=on&work=0.185511&hold=1.75&interval=2.85&latency=250",
         "service=zookeeper&workload=cron&work=3&every=2&interval=1.85&deadline=1.85&latency=0&jitter=103&tick=1.35",
     ];
     sample(any_setups())

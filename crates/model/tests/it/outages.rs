@@ -20,7 +20,7 @@ fn a_deadline_of_61_seconds_survives_a_minute_of_refusals_but_not_35_seconds_of_
     let lock = "library=client-go&lease=66&deadline=61";
     let stepdowns =
         |outage| run_query(&format!("{lock}&scenario=outage&{outage}")).outcome.stepdowns;
-    assert_eq!(["down=refuse&pause=60", "pause=35", "pause=30"].map(stepdowns), [0, 1, 0]);
+    assert_eq!(["outage-mode=refuse&pause=60", "pause=35", "pause=30"].map(stepdowns), [0, 1, 0]);
     let limits = Limits::of(&run_query(lock).setup);
     let OutageLimit { mode, limit: worst } = limits.worst_outage();
     assert_eq!(mode, OutageMode::Hang);
@@ -31,7 +31,7 @@ fn a_deadline_of_61_seconds_survives_a_minute_of_refusals_but_not_35_seconds_of_
 #[test]
 fn a_key_without_expiry_survives_any_outage_but_a_restart() {
     let lock = "library=redis-py&work=7";
-    let trace = run_query(&format!("{lock}&scenario=outage&down=forget&pause=1"));
+    let trace = run_query(&format!("{lock}&scenario=outage&outage-mode=forget&pause=1"));
     assert!(
         first_acquisition(&trace, B).0 < at_millis(2_000)
             && lock_end_time(&trace, A, LockEndReason::StateLost) < at_millis(400)
@@ -44,7 +44,7 @@ fn a_key_without_expiry_survives_any_outage_but_a_restart() {
 fn a_restart_costs_the_lock_exactly_where_the_limits_say_so() {
     for service in ServiceKind::KEYWORDS {
         let trace = run_query(&format!(
-            "service={service}&lease=15&work=3&scenario=outage&down=forget&pause=1"
+            "service={service}&lease=15&work=3&scenario=outage&outage-mode=forget&pause=1"
         ));
         let OutageLimit { mode, limit } = Limits::of(&trace.setup).worst_outage();
         let forgets = ["redis", "redlock", "postgres"].contains(service);
@@ -62,7 +62,7 @@ fn a_restart_costs_the_lock_exactly_where_the_limits_say_so() {
 fn a_leader_on_consul_sits_out_a_hang_and_gives_up_three_seconds_into_a_refusal() {
     let with = |form| {
         run_query(&format!(
-            "service=consul&workload=leader&lease=15&scenario=outage&pause=20&down={form}"
+            "service=consul&workload=leader&lease=15&scenario=outage&pause=20&outage-mode={form}"
         ))
     };
     assert_eq!(["hang", "refuse"].map(|form| with(form).outcome.stepdowns), [0, 1]);

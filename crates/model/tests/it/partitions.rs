@@ -30,7 +30,7 @@ fn last_heard(trace: &Trace) -> Time {
 /// A renews and works long, and cannot reach the service from 2 s on.
 fn cut_for(service: ServiceKind, length: &str, more: &str) -> SimulatedRun {
     run_query(&format!(
-        "service={}&scenario=custom&renew=on&work=60&faults=cut:A-service:2:{length}{more}",
+        "service={}&scenario=custom&renew=on&work=60&faults=partition:A-service:2:{length}{more}",
         service.keyword()
     ))
 }
@@ -58,7 +58,7 @@ fn a_client_of_zookeeper_is_told_disconnected_after_two_thirds_and_lost_after_fo
 
 #[test]
 fn a_client_of_zookeeper_that_obeys_stops_before_its_lease_ends() {
-    let trace = cut_for(ServiceKind::ZooKeeper, "20", "&obey=on");
+    let trace = cut_for(ServiceKind::ZooKeeper, "20", "&abort=on");
     let stops = when(&trace, A, EventKind::Aborted { reason: AbortReason::SessionSuspended });
     assert!(stops < lock_end_time(&trace, A, LockEndReason::Expired));
     assert!(stops < at_millis(5_000) + millis(400), "{stops}");
@@ -99,7 +99,7 @@ fn a_client_of_etcd_finds_out_by_itself_at_a_whole_second_a_ttl_after_the_last_a
 fn a_client_of_etcd_that_obeys_stops_by_its_own_clock() {
     // The library may tell it too late. But it also looks at its own clock, and stops when its
     // promise ends.
-    let trace = cut_for(ServiceKind::Etcd, "20", "&obey=on");
+    let trace = cut_for(ServiceKind::Etcd, "20", "&abort=on");
     let stops = when(&trace, A, EventKind::Aborted { reason: AbortReason::LockLost });
     assert_eq!(stops, when(&trace, A, EventKind::LocalLeaseExpired));
     assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe));
@@ -109,7 +109,7 @@ fn a_client_of_etcd_that_obeys_stops_by_its_own_clock() {
 fn without_renewal_no_library_finds_out_anything() {
     for &service in services_with_tokens() {
         let trace = run_query(&format!(
-            "service={}&scenario=custom&renew=off&work=60&faults=cut:A-service:2:50",
+            "service={}&scenario=custom&renew=off&work=60&faults=partition:A-service:2:50",
             service.keyword()
         ));
         for kind in
@@ -138,7 +138,7 @@ fn a_request_that_is_lost_is_repeated_until_it_is_answered() {
         // The first question, the first answer, the release, and its answer.
         for start in ["0", "0.03", "0.61", "0.65"] {
             let trace = run_query(&format!(
-                "service={word}&scenario=custom&faults=cut:A-service:{start}:1"
+                "service={word}&scenario=custom&faults=partition:A-service:{start}:1"
             ));
             assert_eq!(trace.outcome.waiting, [], "{service:?} {start}");
             assert_eq!(trace.outcome.unfinished, [], "{service:?} {start}");
@@ -155,7 +155,7 @@ fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on
     for &service in FAST_EXPIRY_SESSION_SERVICES {
         // The service has given the lock to A at 0.02 s, and A hears of it at 3.54 s.
         let trace = run_query(&format!(
-            "service={}&scenario=custom&faults=cut:A-service:0.03:3,crash:A:acquired",
+            "service={}&scenario=custom&faults=partition:A-service:0.03:3,crash:A:acquired",
             service.keyword()
         ));
         let (learned, _, until) = first_acquisition(&trace, A);
@@ -167,7 +167,7 @@ fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on
         assert_eq!(find_overlap(&spans_of(&trace, SpanKind::LocalLease)), None, "{service:?}");
     }
     // If its lease is over by then and only not revoked yet, it has to queue up again.
-    let trace = run_query("scenario=custom&faults=cut:A-service:0.03:4.7,crash:A:acquired");
+    let trace = run_query("scenario=custom&faults=partition:A-service:0.03:4.7,crash:A:acquired");
     assert!(first_acquisition(&trace, B).0 < first_acquisition(&trace, A).0);
 }
 
@@ -178,7 +178,7 @@ fn a_waiter_that_was_cut_off_while_its_turn_came_still_gets_the_lock() {
         for (start, length) in [("0.645", "0.05"), ("0.64", "0.021"), ("0.5", "2.2"), ("0.3", "4")]
         {
             let trace = run_query(&format!(
-                "service={}&scenario=custom&faults=cut:B-service:{start}:{length}",
+                "service={}&scenario=custom&faults=partition:B-service:{start}:{length}",
                 service.keyword()
             ));
             assert_eq!(
@@ -197,7 +197,7 @@ fn a_waiter_that_was_cut_off_while_its_turn_came_still_gets_the_lock() {
 #[test]
 fn a_waiter_of_etcd_without_a_session_that_missed_its_turn_takes_the_lock_if_it_does_not_look() {
     // C's turn comes just before it is cut off, and its session ends before it is back.
-    let link = "scenario=custom&clients=3&work=3.84&faults=cut:C-service:7.99:4";
+    let link = "scenario=custom&clients=3&work=3.84&faults=partition:C-service:7.99:4";
     let naive = run_query(&[link, "&recheck=off"].concat());
     assert_eq!(naive.outcome.waiting, []);
     assert_eq!(write_results(&naive), [(A, true), (B, true), (crate::support::c(), true)]);
@@ -206,7 +206,8 @@ fn a_waiter_of_etcd_without_a_session_that_missed_its_turn_takes_the_lock_if_it_
 
 #[test]
 fn two_cuts_of_the_same_link_are_one_until_both_are_over() {
-    let trace = run_query("scenario=custom&work=9&faults=cut:A-service:1:2,cut:A-service:2:3");
+    let trace =
+        run_query("scenario=custom&work=9&faults=partition:A-service:1:2,partition:A-service:2:3");
     let cuts = spans_of(&trace, SpanKind::Partition(None));
     let found: Vec<(Time, Time)> = cuts.iter().map(|span| (span.from, span.to)).collect();
     assert_eq!(found, [(at_millis(1_000), at_millis(5_000))]);
@@ -217,7 +218,9 @@ fn two_cuts_of_the_same_link_are_one_until_both_are_over() {
 
 #[test]
 fn a_cut_of_some_servers_leaves_the_others_and_the_storage_within_reach() {
-    let trace = run_query("service=redlock&scenario=custom&faults=cut:A-redis1:0,cut:A-redis2:0");
+    let trace = run_query(
+        "service=redlock&scenario=custom&faults=partition:A-redis1:0,partition:A-redis2:0",
+    );
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     let keys = spans_of(&trace, SpanKind::Key(locksim_model::ServerId::FIRST));
     assert!(keys.iter().all(|span| span.client == B), "{keys:?}");

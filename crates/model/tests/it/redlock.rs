@@ -16,7 +16,7 @@ use crate::support::granted;
 /// A reaches the first `reached` of five servers. Right after it has acquired the lock, `what`
 /// happens to the last `failing` of these.
 fn some_fail(reached: u8, failing: u8, what: impl Fn(u8) -> String) -> SimulatedRun {
-    let cuts = (reached + 1..=5).map(|server| format!("cut:A-redis{server}:0"));
+    let cuts = (reached + 1..=5).map(|server| format!("partition:A-redis{server}:0"));
     let fails = (reached - failing + 1..=reached).map(what);
     let faults: Vec<String> = cuts.chain(fails).collect();
     // A works for as long as it may rely on the lock, so there is time enough for B to get it.
@@ -73,7 +73,7 @@ fn a_client_of_redlock_needs_a_majority_of_seven_or_three_too() {
     for (nodes, kept) in [(3, 2), (5, 3), (7, 4)] {
         let base = format!("service=redlock&nodes={nodes}&scenario=custom&faults=");
         let cut = |from: u8| {
-            (from..=nodes).map(|server| format!("cut:A-redis{server}:0")).collect::<Vec<_>>()
+            (from..=nodes).map(|server| format!("partition:A-redis{server}:0")).collect::<Vec<_>>()
         };
         let reaches = run_query(&(base.clone() + &cut(kept + 1).join(",")));
         assert_eq!(write_results(&reaches), [(A, true), (B, true)], "{nodes}");
@@ -86,7 +86,7 @@ fn a_client_of_redlock_needs_a_majority_of_seven_or_three_too() {
 #[test]
 fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_from_it() {
     let trace = run_query(
-        "service=redlock&scenario=custom&faults=cut:A-redis3:0,cut:A-redis4:0,cut:A-redis5:0",
+        "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",
     );
     assert_eq!(write_results(&trace), [(B, true)]);
     assert_eq!(trace.outcome.waiting, [A]);
@@ -104,7 +104,7 @@ fn a_client_that_cannot_reach_a_majority_never_gets_the_lock_and_keeps_nobody_fr
 
 #[test]
 fn a_cut_of_some_servers_that_ends_lets_the_client_go_on() {
-    let cuts = [3, 4, 5].map(|server| format!("cut:A-redis{server}:0:3")).join(",");
+    let cuts = [3, 4, 5].map(|server| format!("partition:A-redis{server}:0:3")).join(",");
     let trace = run_query(&format!("service=redlock&scenario=custom&faults={cuts}"));
     assert_eq!(write_results(&trace), [(B, true), (A, true)]);
     assert!(at_millis(3_000) <= first_acquisition(&trace, A).0);
@@ -139,7 +139,7 @@ fn redlock_may_be_relied_on_for_the_ttl_less_one_percent_less_2_ms_less_the_time
         assert_eq!(until.since(learned), millis(4_948).saturating_sub(elapsed));
     }
     // The client waits 50 ms for a server that does not answer, and they count too.
-    let trace = run_query("service=redlock&scenario=custom&faults=cut:A-redis5:0");
+    let trace = run_query("service=redlock&scenario=custom&faults=partition:A-redis5:0");
     let (learned, _, until) = first_acquisition(&trace, A);
     assert_eq!((learned, until), (at_millis(50), at_millis(4_948)));
 }

@@ -62,7 +62,7 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
     const SERVICES: [&str; 7] = [
         "service=etcd",
         "service=zookeeper",
-        "service=chubby&lockdelay=4",
+        "service=chubby&lock-delay=4",
         "service=redis&retry=2000",
         "service=redlock&nodes=3&retry=2000",
         "service=etcd&clients=3&renew=on",
@@ -73,7 +73,7 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
         ("check-pause", "pause"),
         ("crash", "crash"),
         ("delay", "delay"),
-        ("partition", "cut"),
+        ("partition", "partition"),
         ("clock-jump", "jump"),
         ("failover", "failover"),
     ];
@@ -91,7 +91,7 @@ fn a_search_finds_what_one_fault_of_a_scenario_does() {
         SERVICES.iter().flat_map(|service| SCENARIOS.map(|scenario| (service, scenario)))
     {
         // The search for a cut takes longer, since A goes on working meanwhile.
-        let times = TIMES.iter().take(if kind == "cut" { 4 } else { TIMES.len() });
+        let times = TIMES.iter().take(if kind == "partition" { 4 } else { TIMES.len() });
         for times in times {
             let link = format!("{service}&scenario={scenario}&{times}");
             let params = linked(&link).try_resolve().expect("it is possible");
@@ -158,7 +158,9 @@ fn a_conditional_write_loses_no_update_with_any_service() {
 
 #[test]
 fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
-    for (cuts, jumps) in [("cut:A-redis4:0,cut:A-redis5:0", 1), ("cut:A-redis5:0", 2), ("", 3)] {
+    for (cuts, jumps) in
+        [("partition:A-redis4:0,partition:A-redis5:0", 1), ("partition:A-redis5:0", 2), ("", 3)]
+    {
         let base = linked(&format!("service=redlock&scenario=custom&faults={cuts}"));
         let found = search(base, parse_bounds("double:4:jump"));
         let run = found.counterexample.expect("there is such a run");
@@ -170,7 +172,7 @@ fn redlock_fails_by_as_many_jumps_as_leave_the_holder_without_a_majority() {
 
 #[test]
 fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
-    let cut = "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0";
+    let cut = "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0";
     let wanted = parse_bounds("double:1:restart");
     let run = search(linked(cut), wanted).counterexample.expect("there is such a run");
     assert!(!replayed(linked(cut), run).lease_overlap.is_zero());
@@ -180,7 +182,7 @@ fn a_server_of_redlock_that_comes_back_after_a_lease_breaks_no_promise() {
 
 #[test]
 fn only_one_client_may_rely_on_the_lock_unless_a_server_forgets_or_a_clock_is_wrong() {
-    let wanted = parse_bounds("double:1:pause.crash.delay.cut");
+    let wanted = parse_bounds("double:1:pause.crash.delay.partition");
     for params in services_and_policies() {
         assert_eq!(search(params, wanted).counterexample, None, "{params:?}");
     }
@@ -211,10 +213,10 @@ fn no_service_loses_data_because_of_one_message() {
 #[test]
 fn only_one_client_may_rely_on_the_lock_with_two_pauses_delays_or_cuts() {
     for (service, kinds) in sweep::subsample([
-        (ServiceKind::Etcd, "pause.delay.cut"),
-        (ServiceKind::ZooKeeper, "pause.delay.cut"),
-        (ServiceKind::Chubby, "pause.delay.cut"),
-        (ServiceKind::Redis, "pause.delay.cut"),
+        (ServiceKind::Etcd, "pause.delay.partition"),
+        (ServiceKind::ZooKeeper, "pause.delay.partition"),
+        (ServiceKind::Chubby, "pause.delay.partition"),
+        (ServiceKind::Redis, "pause.delay.partition"),
         (ServiceKind::Redlock, "pause.delay"),
     ]) {
         let plain = quick(Params { service, ..Params::default() });
@@ -251,7 +253,7 @@ fn a_search_leaves_out_the_faults_of_a_scenario_and_keeps_its_job() {
     let found = search(overrun, parse_bounds("overwritten:0"));
     let run = found.counterexample.expect("A works for longer than its lease");
     let link = overrun.resolve().query_for(&run).expect("a URL can express it");
-    assert_eq!(link, "service=redis&scenario=custom&job=works");
+    assert_eq!(link, "service=redis&scenario=custom&client-a=works");
     assert_eq!(
         search(linked("scenario=pause"), parse_bounds("overwritten:0")).counterexample,
         None
@@ -305,7 +307,7 @@ fn bounds_are_written_as_they_are_read() {
         (
             "late:1:pause.rain",
             "rain is no kind of fault: it takes some of \
-             pause.crash.delay.cut.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.forget.leak, or none.",
+             pause.crash.delay.partition.jump.restart.failover.lose.back.split.outage.hang.stop.revoke.refuse.forget.leak, or none.",
         ),
         ("late:1:pause.", "needs a value: it takes some of pause.crash"),
         ("late:1:pause:2", "2 is one part too many."),

@@ -49,24 +49,24 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
     for link in sweep::subsample([
         "lease=2&latency=100",
         "lease=2&latency=0&check=on&storage=fencing",
-        "lease=2&renew=on&obey=on&clients=3",
+        "lease=2&renew=on&abort=on&clients=3",
         "service=zookeeper&lease=2&tick=0.5&storage=fencing",
         "service=zookeeper&lease=2&tick=0.5&renew=on&work=1",
-        "service=chubby&lease=2&lockdelay=1",
+        "service=chubby&lease=2&lock-delay=1",
         "service=chubby&lease=2&storage=conditional&jitter=200&seed=3",
         "service=redis&lease=1&token=incr&storage=fencing",
         "service=redis&lease=1&release=naive&storage=conditional",
         "service=redis&lease=2&storage=value&retry=500&jitter=100",
         "service=redlock&nodes=3&lease=1&retry=500",
         "library=node-redlock&lease=1&retry=500&tries=3",
-        "service=zookeeper&lease=2&tick=0.5&maxsession=1",
+        "service=zookeeper&lease=2&tick=0.5&max-session=1",
         "service=kubernetes&lease=2&interval=1&storage=fencing",
         "service=postgres&keepalive=2",
         "service=postgres&storage=transaction",
         "service=postgres&pool=transaction&seed=1",
         "service=shedlock&lease=1&retry=500",
-        "service=shedlock&lease=1&retry=500&dbtime=on&storage=transaction",
-        "service=consul&lockdelay=1&latency=0",
+        "service=shedlock&lease=1&retry=500&db-time=on&storage=transaction",
+        "service=consul&lock-delay=1&latency=0",
     ]) {
         assert_agree(link, FaultKinds::ALL, 1);
     }
@@ -76,7 +76,7 @@ fn the_search_agrees_with_brute_force_for_one_fault() {
 fn the_search_agrees_with_brute_force_for_two_faults() {
     for (link, kinds) in sweep::subsample([
         ("lease=2&work=0&latency=0", "pause.delay"),
-        ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
+        ("lease=2&work=0&latency=0&storage=fencing&fence-reads=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
         ("service=zookeeper&lease=1&tick=0.5&work=0&storage=fencing", "delay.crash.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
@@ -91,9 +91,9 @@ fn the_search_agrees_with_brute_force_for_two_faults() {
 #[test]
 fn faults_that_the_run_has_stay_in_it() {
     for link in sweep::subsample([
-        "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
+        "service=redlock&nodes=3&lease=1&retry=500&faults=partition:A-redis3:0",
         "lease=2&latency=100&faults=pause:A:work:2,delay:B-storage:write:1",
-        "lease=2&latency=100&faults=cut:A-service:1:2,failover:service:1",
+        "lease=2&latency=100&faults=partition:A-service:1:2,failover:service:1",
     ]) {
         assert_agree(link, FaultKinds::ALL, 1);
     }
@@ -106,11 +106,11 @@ fn faults_that_the_run_has_stay_in_it() {
 fn a_search_counts_as_many_schedules_as_there_are() {
     for link in [
         "lease=2&latency=100",
-        "lease=2&renew=on&obey=on&clients=3&storage=fencing",
+        "lease=2&renew=on&abort=on&clients=3&storage=fencing",
         "service=zookeeper&lease=2&tick=0.5&storage=fencing",
         "service=redis&lease=1&storage=conditional",
         "service=redlock&nodes=3&lease=1&retry=500",
-        "service=redlock&nodes=3&lease=1&retry=500&faults=cut:A-redis3:0",
+        "service=redlock&nodes=3&lease=1&retry=500&faults=partition:A-redis3:0",
     ] {
         let base = small(link);
 
@@ -152,7 +152,7 @@ fn the_search_agrees_with_brute_force_with_every_key() {
 
 #[test]
 fn the_write_of_a_second_attempt_can_be_delayed_too() {
-    let link = "lease=2&renew=off&obey=on&again=on&faults=pause:A:work:3,crash:B:0";
+    let link = "lease=2&renew=off&abort=on&retry-work=on&faults=pause:A:work:3,crash:B:0";
     assert_agree(link, parse_kinds("delay", '.').expect("a kind"), 1);
     let bounds = Bounds::parse("late:1:delay").expect("bounds");
     assert!(start_search(&small(link), bounds).finish().counterexample.is_some());
@@ -161,7 +161,7 @@ fn the_write_of_a_second_attempt_can_be_delayed_too() {
 #[test]
 fn with_no_added_fault_the_search_agrees_with_the_run_that_it_starts_from() {
     let retried = run_query(
-        "again=on&obey=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
+        "retry-work=on&abort=on&renew=off&scenario=custom&faults=pause:A:work~0.25:8,delay:A-storage:write:8",
     );
     assert_eq!(retried.outcome.late_accepted, 1);
     for params in sample(any_setups()).take(sweep::input_count(10_000)).chain([*retried.params()]) {

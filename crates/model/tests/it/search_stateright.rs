@@ -63,7 +63,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
 fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
     for (link, kinds) in sweep::subsample([
         ("lease=2&work=0&latency=0", "pause.delay"),
-        ("lease=2&work=0&latency=0&storage=fencing&mark=on", "pause.crash"),
+        ("lease=2&work=0&latency=0&storage=fencing&fence-reads=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
         ("service=zookeeper&lease=1&tick=0.5&work=0&storage=fencing", "delay.crash.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),

@@ -200,16 +200,16 @@ fn a_holder_may_write_with_the_token_that_was_seen_last() {
 #[test]
 fn a_redis_that_lives_on_beside_its_successor_can_repeat_a_token() {
     let trace = run_query(
-        "service=redis&token=incr&storage=fencing&mark=on&scenario=custom&faults=split:A:acquired:5",
+        "service=redis&token=incr&storage=fencing&fence-reads=on&scenario=custom&faults=split:A:acquired:5",
     );
     assert_eq!((trace.outcome.lost_updates, trace.outcome.is_protected), (1, false));
 }
 
 #[test]
 fn a_new_attempt_does_not_take_the_late_answer_to_an_earlier_read() {
-    for check in ["storage=fencing&mark=on", "service=redis&storage=value"] {
+    for check in ["storage=fencing&fence-reads=on", "service=redis&storage=value"] {
         let link = format!(
-            "{check}&renew=off&obey=on&again=on&scenario=custom&faults=delay:storage-A:0:8"
+            "{check}&renew=off&abort=on&retry-work=on&scenario=custom&faults=delay:storage-A:0:8"
         );
         let outcome = run_query(&link).trace.outcome;
         assert_eq!((outcome.accepted, outcome.lost_updates), (2, 0), "{link}");

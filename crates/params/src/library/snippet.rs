@@ -133,7 +133,7 @@ impl LibrarySpec {
 }
 
 fn placeholder(key: &Key) -> String {
-    format!("__{}__", key.name.to_ascii_uppercase())
+    format!("__{}__", key.name.replace('-', "").to_ascii_uppercase())
 }
 
 /// The regions of a program that have a name, without their common indent.

@@ -1,6 +1,7 @@
 //! Which controls an embedded figure has, as a list of names.
 
 use super::{KEYS, Key};
+use crate::alias::Scope;
 
 /// The parts that a figure can have besides the controls for keys.
 pub const EXTRA_CONTROLS: [&str; 2] = ["steps", "tools"];
@@ -84,7 +85,7 @@ impl Controls {
                 Some(name) => (name, true),
                 None => (entry, false),
             };
-            match controls.with(name, locked) {
+            match controls.with(Scope::Key.canonical(name), locked) {
                 Some(more) => controls = more,
                 None => wrong.push(entry),
             }

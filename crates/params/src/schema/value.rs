@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use locksim_model::{ClientId, Duration, FaultList};
 
 use super::controls::Controls;
+use crate::alias::Scope;
 use crate::analysis_request::AnalysisRequest;
 use crate::durations::{
     MICROS_PER_MILLI, MINUTES_THRESHOLD, humanize_duration, parse_decimal, parse_duration,
@@ -141,7 +142,9 @@ impl ValueKind {
             ValueKind::Choice(words) => {
                 words.iter().find(|word| **word == text).map(|word| Value::Keyword(word))
             }
-            ValueKind::SecondsOr(_, word) | ValueKind::IntegerOr(_, word) if text == *word => {
+            ValueKind::SecondsOr(_, word) | ValueKind::IntegerOr(_, word)
+                if Scope::Value.canonical(text) == *word =>
+            {
                 Some(Value::Keyword(word))
             }
             ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) => {

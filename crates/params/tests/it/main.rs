@@ -1,5 +1,6 @@
 //! Integration tests of the URL parameters, scenarios and library catalog.
 
+mod aliases;
 mod comparisons;
 mod library;
 mod presets;

@@ -34,7 +34,7 @@ fn what_came_with_a_choice_leaves_with_it_and_what_was_typed_stays() {
     );
     assert_eq!(
         after(
-            "scenario=custom&faults=crash:B:1&job=works",
+            "scenario=custom&faults=crash:B:1&client-a=works",
             &[UserChoice::Scenario(Scenario::Pause)]
         ),
         ""

@@ -80,7 +80,7 @@ fn differences() -> impl Strategy<Value = String> {
 /// Texts that look like lists of faults.
 fn fault_texts() -> impl Strategy<Value = String> {
     let part = |words: &'static [&'static str]| proptest::sample::select(words);
-    let kind = part(&["pause", "crash", "delay", "cut", "jump", "failover", "", "drift"]);
+    let kind = part(&["pause", "crash", "delay", "partition", "jump", "failover", "", "drift"]);
     let place = part(&[
         "A",
         "B",
@@ -265,14 +265,14 @@ fn every_value_of_every_choice_and_switch_is_read_printed_and_read_again() {
 #[test]
 fn the_shortest_link_of_a_run_is_printed_as_it_was_read() {
     for link in [
-        "scenario=custom&faults=pause:A:work~0.5:9,cut:A-service:2:7",
+        "scenario=custom&faults=pause:A:work~0.5:9,partition:A-service:2:7",
         "service=redlock&scenario=custom&faults=jump:redis2:1.5:10,crash:redis3:4:2",
         "scenario=custom&faults=delay:A-storage:write:8,failover:service:acquired",
-        "storage=fencing&mark=on",
+        "storage=fencing&fence-reads=on",
         "storage=conditional",
         "service=redis&storage=value",
         "recheck=off",
-        "service=chubby&lockdelay=60",
+        "service=chubby&lock-delay=60",
         "service=chubby&storage=fencing&sequencer=checked",
         "service=redis&storage=fencing&token=incr",
         "service=redis&release=naive&extend=naive",
@@ -320,7 +320,7 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
         ("service=redis&scenario=custom&faults=jump:redis2:1:2,crash:B:2", "faults=crash:B:2"),
         ("service=redlock&scenario=custom&faults=failover:service:1,crash:B:2", "faults=crash:B:2"),
         (
-            "service=redlock&nodes=3&scenario=custom&faults=cut:A-redis4:1,crash:B:2",
+            "service=redlock&nodes=3&scenario=custom&faults=partition:A-redis4:1,crash:B:2",
             "faults=crash:B:2",
         ),
     ] {
@@ -338,7 +338,9 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
 
 #[test]
 fn many_mistakes_in_faults_give_only_a_few_notices() {
-    for piece in [",", ":", "pause:A:1:1,", "x,", "~", "cut:A-:1,", "ä,", "pause:A:work~~1:1,"] {
+    for piece in
+        [",", ":", "pause:A:1:1,", "x,", "~", "partition:A-:1,", "ä,", "pause:A:work~~1:1,"]
+    {
         let start = "scenario=custom&faults=";
         let text = start.to_string() + &piece.repeat((MAX_QUERY_LEN - start.len()) / piece.len());
         check(&text).expect(piece);

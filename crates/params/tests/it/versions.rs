@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use locksim_model::Outcome;
+use locksim_params::alias::Scope;
 use locksim_params::{KEYS, Key, Keyword, Query};
 
 /// Links of every kind, as they may stand in pages that nobody will ever change.
@@ -94,8 +95,10 @@ fn links_of_the_first_version_mean_what_they_have_always_meant() {
 fn every_key_is_in_a_link_of_the_first_version() {
     let view_only = ["embed"];
     for key in KEYS.iter().filter(|key| !view_only.contains(&key.name)) {
-        let is_in =
-            |link: &&str| link.split('&').any(|part| part.starts_with(&[key.name, "="].concat()));
+        let is_in = |url: &&str| {
+            let mut pairs = url.split('&').filter_map(|pair| pair.split_once('='));
+            pairs.any(|(name, _)| Scope::Key.canonical(name) == key.name)
+        };
         assert!(LINKS.iter().any(is_in), "{}", key.name);
     }
 }

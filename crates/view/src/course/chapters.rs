@@ -80,7 +80,7 @@ pub static CHAPTERS: &[Chapter] = &[
         steps: &[
             Step {
                 button_label: ["Can A check for itself?", "back with etcd, seen as A"],
-                query_string: "scenario=check-pause&veil=on",
+                query_string: "scenario=check-pause&client-view=on",
                 takeaway: "Right before it writes, A checks by its clock that the lease is good. For A, the write follows at once.",
             },
             Step {
@@ -103,7 +103,7 @@ pub static CHAPTERS: &[Chapter] = &[
             },
             Step {
                 button_label: ["And if A freezes?", "in the middle of its work"],
-                query_string: "scenario=custom&faults=pause:A:work~4:8&job=works",
+                query_string: "scenario=custom&faults=pause:A:work~4:8&client-a=works",
                 takeaway: "A freeze also stops the thread that renews, so the lease ends. A’s work then goes on, and asks nobody.",
             },
         ],
@@ -121,7 +121,7 @@ pub static CHAPTERS: &[Chapter] = &[
             },
             Step {
                 button_label: ["Close this gap", "send the token with reads too"],
-                query_string: "storage=fencing&mark=on&pause=5.2&again=on",
+                query_string: "storage=fencing&fence-reads=on&pause=5.2&retry-work=on",
                 takeaway: "Now the storage sees 34 when B reads. A is refused, begins again, and both lines are saved.",
             },
         ],
@@ -175,7 +175,7 @@ pub static CHAPTERS: &[Chapter] = &[
             },
             Step {
                 button_label: ["What if two are out of reach?", "A reaches only three"],
-                query_string: "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0",
+                query_string: "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0",
                 takeaway: "Three keys are enough. B can get only the other two, so it waits.",
             },
             Step {

@@ -36,7 +36,7 @@ pub static EXERCISES: &[Exercise] = &[
     Exercise {
         title: "Beat the check",
         task: "Now each client checks its lease before it writes, and stops if the lease is over. Lose data anyway, with one freeze.",
-        start_query: "check=on&obey=on&scenario=custom&faults=pause:A:work~0.25:2",
+        start_query: "check=on&abort=on&scenario=custom&faults=pause:A:work~0.25:2",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
@@ -151,7 +151,7 @@ pub static EXERCISES: &[Exercise] = &[
     Exercise {
         title: "A counter as the token",
         task: "A counter in Redis gives out fencing tokens, and the replica lags 0.1\u{a0}s behind. The storage checks them on reads and writes. Lose data with one fault.",
-        start_query: "service=redis&scenario=normal&storage=fencing&mark=on&token=incr",
+        start_query: "service=redis&scenario=normal&storage=fencing&fence-reads=on&token=incr",
         editable_keys: &[],
         goal: Break(bounds(
             LostUpdate,

@@ -379,7 +379,7 @@ mod tests {
     fn every_kind_of_fault_can_be_told() {
         let params = Params { service: ServiceKind::Redlock, ..Params::default() };
         let given = *params.try_resolve().expect("a possible run").setup();
-        let list = "pause:A:write:2,crash:B:0.25,cut:A-service:1:3,cut:B-redis2:1,jump:redis3:2:6,\
+        let list = "pause:A:write:2,crash:B:0.25,partition:A-service:1:3,partition:B-redis2:1,jump:redis3:2:6,\
                     crash:redis1:2:0.1,delay:A-storage:write:4,failover:service:1,back:A:1:6,\
                     split:A:1:10";
         let told: Vec<String> =

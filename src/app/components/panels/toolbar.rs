@@ -71,7 +71,7 @@ fn ClientViewSwitch() -> impl IntoView {
     };
     view! {
         <label class="txt">
-            <input type="checkbox" role="switch" data-id="veil" prop:checked=move || url.is_client_view() on:change:target=move |event| switch(event.target().checked()) />
+            <input type="checkbox" role="switch" data-id="client-view" prop:checked=move || url.is_client_view() on:change:target=move |event| switch(event.target().checked()) />
             "See it as A"
         </label>
     }

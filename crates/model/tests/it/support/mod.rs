@@ -16,7 +16,7 @@ use locksim_test_support::{
 pub fn search_bases() -> impl Iterator<Item = Resolved> {
     // A search leaves out the fault of a scenario, and with it the form of an outage.
     // `search_agrees.rs` has links of its own for the keys of libraries.
-    let is_drawn = |key: &Key| !["down", "maxsession", "tries", "once"].contains(&key.name);
+    let is_drawn = |key: &Key| !["outage-mode", "max-session", "tries", "once"].contains(&key.name);
     let bases = sample(small_setups_with(is_drawn)).map(|params| {
         let run = params.resolve();
         run.to_custom().edit(|it| it.faults = run.search_base().faults)

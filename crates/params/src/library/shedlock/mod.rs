@@ -91,7 +91,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     remedies: &[
         Remedy {
             name: "Set lockAtLeastFor",
-            problem_query: "lease=5&every=10&work=0.5&starts=0,2&dbtime=on&scenario=normal",
+            problem_query: "lease=5&every=10&work=0.5&starts=0,2&db-time=on&scenario=normal",
             change: &[(&HOLD, "4")],
         },
         Remedy {
@@ -101,12 +101,12 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Remedy {
             name: "Raise lockAtMostFor",
-            problem_query: "lease=3&every=20&work=5&starts=0,4&dbtime=on&scenario=normal",
+            problem_query: "lease=3&every=20&work=5&starts=0,4&db-time=on&scenario=normal",
             change: &[(&LEASE, "8")],
         },
         Remedy {
             name: "Use KeepAliveLockProvider",
-            problem_query: "lease=30&every=2m&work=36&starts=0,33&dbtime=on&scenario=normal",
+            problem_query: "lease=30&every=2m&work=36&starts=0,33&db-time=on&scenario=normal",
             change: &[(&RENEW, "on")],
         },
     ],
@@ -119,11 +119,11 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     file: "Main.java",
     template: include_str!("Main.java"),
     variants: &[
-        Variant { name: "job", title: "A job", query: "lease=5&dbtime=on" },
+        Variant { name: "job", title: "A job", query: "lease=5&db-time=on" },
         Variant {
             name: "keep-alive",
             title: "A job with KeepAliveLockProvider",
-            query: "lease=30&dbtime=on&renew=on",
+            query: "lease=30&db-time=on&renew=on",
         },
         Variant { name: "client-clock", title: "A job without usingDbTime()", query: "lease=5" },
     ],

@@ -3,6 +3,7 @@
 use std::borrow::Cow;
 
 use locksim_params::Query;
+use locksim_params::alias::Scope;
 
 /// The query of a figure after its author's query has changed from `before` to `after`. The reader's
 /// changes in `shown` stay, except for keys that the author has changed.
@@ -21,8 +22,10 @@ pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
         .finish()
 }
 
-fn pairs(query: &str) -> form_urlencoded::Parse<'_> {
+/// Returns the pairs of a query string, with every key in its current spelling.
+fn pairs(query: &str) -> impl Iterator<Item = (String, Cow<'_, str>)> {
     form_urlencoded::parse(query.as_bytes())
+        .map(|(key, value)| (Scope::Key.canonical(&key).to_owned(), value))
 }
 
 fn value<'a>(query: &'a str, key: &str) -> Option<Cow<'a, str>> {
@@ -44,6 +47,11 @@ mod tests {
         assert_eq!(merge("pause=3", "pause=4", "pause=9"), "pause=4");
         assert_eq!(merge("exercise=1", "exercise=2", "exercise=1&pause=9"), "exercise=2");
         assert_eq!(merge("pause=3", "", "pause=9"), "");
+    }
+
+    #[test]
+    fn author_change_overrides_user_change_when_key_is_an_alias() {
+        assert_eq!(merge("down=hang", "down=forget", "outage-mode=refuse"), "outage-mode=forget");
     }
 
     #[test]

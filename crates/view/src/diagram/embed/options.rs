@@ -9,7 +9,8 @@ use super::host::Host;
 use crate::text::{scenario_clause, service_name};
 
 /// The keys that the sentence above the picture has controls for.
-const SENTENCE_KEYS: [&str; 6] = ["service", "scenario", "storage", "mark", "lease", "pause"];
+const SENTENCE_KEYS: [&str; 6] =
+    ["service", "scenario", "storage", "fence-reads", "lease", "pause"];
 
 /// What an embedder has chosen.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -125,7 +126,10 @@ mod tests {
         };
         assert_eq!(of(EditScope::Nothing), "controls=none");
         assert_eq!(of(EditScope::Numbers), "");
-        assert_eq!(of(EditScope::Sentence), "controls=service,scenario,storage,mark,lease,pause");
+        assert_eq!(
+            of(EditScope::Sentence),
+            "controls=service,scenario,storage,fence-reads,lease,pause"
+        );
         assert!(of(EditScope::Everything).ends_with("pause,steps,tools"));
     }
 

@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn a_job_that_differs_is_told() {
-        let said = settings_text("scenario=custom&job=works&pause=3");
+        let said = settings_text("scenario=custom&client-a=works&pause=3");
         assert!(said.contains("Pause: 3 s"), "{said}");
         assert!(said.ends_with("A’s job: Works as long as the pause"), "{said}");
     }

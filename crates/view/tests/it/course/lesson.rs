@@ -91,7 +91,7 @@ fn a_story_plays_from_where_it_differs_from_the_one_before() {
     for (before, link, news) in [
         ("", "storage=fencing", "token 33"),
         ("service=redlock", "service=redlock&storage=conditional", "efuse"),
-        ("scenario=overrun", "scenario=custom&faults=pause:A:work~4:8&job=works", "A reads"),
+        ("scenario=overrun", "scenario=custom&faults=pause:A:work~4:8&client-a=works", "A reads"),
     ] {
         let (before, story) = (story(before), story(link));
         let caption = &story.keyframes[story.first_new_keyframe(&before)].caption;
@@ -142,7 +142,7 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
             let found = words.iter().filter(|it| it.contains(wanted)).count();
             assert_eq!(found, times, "{link}, {form:?}: {wanted} in {words:?}");
         }
-        let marked = words("storage=fencing&mark=on&pause=5.2", width, form);
+        let marked = words("storage=fencing&fence-reads=on&pause=5.2", width, form);
         assert_eq!(marked.iter().filter(|it| *it == "34").count(), 2, "{form:?}");
     }
 }

@@ -73,7 +73,7 @@ fn other_valid_solutions_count_however_their_link_is_written() {
     for link in [
         "exercise=1&pause=8",
         "exercise=4&work=40&pause=12&lease=19",
-        "exercise=2&scenario=check-pause&check=on&obey=on",
+        "exercise=2&scenario=check-pause&check=on&abort=on",
         "exercise=3&service=redis&scenario=delay",
         "exercise=3&service=redis&scenario=clock-jump",
         "exercise=4&scenario=normal&work=40&pause=12&lease=18.5",

@@ -82,7 +82,7 @@ fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
         shown(params("workload=cron&scenario=pause&pause=2"))
             == shown(params("workload=cron&pause=3"))
     );
-    let told = log_text(&Run::of(&params("check=on&obey=on").resolve()).client_view());
+    let told = log_text(&Run::of(&params("check=on&abort=on").resolve()).client_view());
     assert!(told.contains("8.33 s  A          A notices that its lease is over"), "{told}");
 }
 

@@ -143,7 +143,7 @@ fn every_address_in_a_snippet_is_the_query_that_was_chosen() {
     let links = [
         "",
         "service=redlock&scenario=clock-jump",
-        "service=chubby&storage=fencing&lockdelay=10&t=3",
+        "service=chubby&storage=fencing&lock-delay=10&t=3",
         "storage=conditional&compare=storage:fencing;lease:7",
         "scenario=custom&starts=1,0&faults=delay:A-storage:write~0.5:8&clients=5&jitter=2.5",
     ];

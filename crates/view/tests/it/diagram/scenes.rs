@@ -6,7 +6,7 @@ use locksim_view::course::LessonPosition;
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
 
 const LONG: &str =
-    "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&again=on";
+    "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
 
 fn assert_same(one: &Scene, other: &Scene, link: &str) {
     let traces =
@@ -17,7 +17,8 @@ fn assert_same(one: &Scene, other: &Scene, link: &str) {
 
 #[test]
 fn a_run_in_slices_with_the_verdict_of_a_worker_is_the_run_in_one_go() {
-    let others = [LONG, "compare=service:redis", "scenario=check-pause&veil=on"].map(String::from);
+    let others =
+        [LONG, "compare=service:redis", "scenario=check-pause&client-view=on"].map(String::from);
     for link in
         sample(any_setups()).take(sweep::input_count(300)).map(|it| query_string(&it)).chain(others)
     {

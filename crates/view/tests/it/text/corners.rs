@@ -41,13 +41,14 @@ fn five_clients_of_redlock_do_not_wait_for_ten_minutes() {
 
 #[test]
 fn a_client_that_nobody_hears_is_not_told_that_the_lock_is_taken() {
-    let cut = run_query("service=redis&scenario=custom&faults=cut:B-service:0:3&starts=5,0");
+    let cut = run_query("service=redis&scenario=custom&faults=partition:B-service:0:3&starts=5,0");
     assert_eq!(steps(&cut, "B hears nothing from Redis. That happens 5 times.").len(), 1);
     assert_eq!(steps(&cut, "turned away"), [""; 0]);
     let down = run_query("service=redis&scenario=custom&faults=crash:redis1:0:3");
     assert_eq!(steps(&down, "A hears nothing from Redis.").len(), 1);
     assert_eq!(steps(&down, "B hears nothing from Redis.").len(), 1);
-    let cuts: Vec<String> = (1..=5).map(|server| format!("cut:B-redis{server}:0:3")).collect();
+    let cuts: Vec<String> =
+        (1..=5).map(|server| format!("partition:B-redis{server}:0:3")).collect();
     let cuts = format!("service=redlock&scenario=custom&starts=5,0&faults={}", cuts.join(","));
     assert_eq!(steps(&run_query(&cuts), "B hears nothing from any server.").len(), 1);
 }
@@ -55,7 +56,7 @@ fn a_client_that_nobody_hears_is_not_told_that_the_lock_is_taken() {
 #[test]
 fn a_client_that_has_the_lock_and_does_not_know_is_turned_away_by_a_key_of_its_own() {
     // The answer is lost, and so is what A says next.
-    let trace = run_query("service=redis&scenario=custom&faults=cut:A-service:0.025:0.6");
+    let trace = run_query("service=redis&scenario=custom&faults=partition:A-service:0.025:0.6");
     assert_eq!(steps(&trace, "A hears nothing from Redis.").len(), 1);
     assert_eq!(steps(&trace, "Redis gives the lock to A. A does not hear of it.").len(), 1);
     assert_eq!(steps(&trace, "A does not get the lock: it has it already").len(), 1);
@@ -141,7 +142,7 @@ fn clients_of_zookeeper_notice_that_the_leader_is_lost() {
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     // One that obeys gives up at once.
     let careful =
-        run_query("service=zookeeper&scenario=custom&work=4&obey=on&faults=failover:service:1");
+        run_query("service=zookeeper&scenario=custom&work=4&abort=on&faults=failover:service:1");
     assert_eq!(write_results(&careful), [(B, true)]);
 }
 
@@ -211,7 +212,7 @@ fn chubby_does_not_vouch_for_a_sequencer_while_it_answers_nobody() {
 #[test]
 fn a_server_that_has_lost_its_memory_stays_away_in_a_custom_run_too() {
     let link = "service=redlock&scenario=custom\
-                &faults=cut:A-redis4:0,cut:A-redis5:0,crash:redis3:acquired:0.1";
+                &faults=partition:A-redis4:0,partition:A-redis5:0,crash:redis3:acquired:0.1";
     assert_eq!(run_query(link).outcome.class(), OutcomeClass::Corrupted);
     let delayed = run_query(&[link, "&restart=delayed"].concat());
     assert_eq!(delayed.outcome.class(), OutcomeClass::Safe);
@@ -263,7 +264,7 @@ fn a_server_that_goes_down_after_a_failover_stays_down_for_its_own_time() {
 fn a_fault_that_never_struck_is_not_to_blame() {
     for (link, untrue) in [
         ("service=redis&scenario=check-pause&work=6", "A froze"),
-        ("service=redis&scenario=delay&obey=on&work=6", "s late"),
+        ("service=redis&scenario=delay&abort=on&work=6", "s late"),
         ("service=redlock&scenario=failover&latency=2500", "forgot its keys"),
     ] {
         assert!(!said(link).contains(untrue), "{link}: {}", said(link));
@@ -276,9 +277,9 @@ fn renewals_are_not_praised_or_blamed_where_there_are_none() {
     assert!(!delayed.contains("renewed"), "{delayed}");
     let naive = said("service=redis&extend=naive");
     assert!(!naive.contains("key again"), "{naive}");
-    let failover = said("service=redis&scenario=failover&obey=on&work=2");
+    let failover = said("service=redis&scenario=failover&abort=on&work=2");
     assert!(!failover.contains("renew"), "{failover}");
-    let other = said("service=redis&scenario=custom&job=renews&work=6");
+    let other = said("service=redis&scenario=custom&client-a=renews&work=6");
     assert!(!other.contains("was off"), "{other}");
 }
 
@@ -304,8 +305,8 @@ fn a_client_that_asks_after_a_lease_is_over_has_not_waited_for_it() {
 
 #[test]
 fn a_server_counts_once_however_often_a_client_is_cut_off_from_it() {
-    let link = "service=redlock&scenario=custom&faults=cut:A-redis4:0:0.1,cut:A-redis4:0.3:0.1,\
-                cut:A-redis5:0,jump:redis3:acquired:10";
+    let link = "service=redlock&scenario=custom&faults=partition:A-redis4:0:0.1,partition:A-redis4:0.3:0.1,\
+                partition:A-redis5:0,jump:redis3:acquired:10";
     assert!(!said(link).contains("only two of five"), "{}", said(link));
 }
 

@@ -9,7 +9,7 @@ use crate::support::{Analyze as _, said};
 
 #[test]
 fn the_verdict_names_each_rule_that_kept_the_next_client_waiting() {
-    let cut = "service=postgres&workload=leader&scenario=custom&faults=cut:A-service:2";
+    let cut = "service=postgres&workload=leader&scenario=custom&faults=partition:A-service:2";
     for (link, verdict) in [
         (
             cut,
@@ -59,10 +59,10 @@ fn the_words_about_a_gap_have_the_faults_and_the_successor_of_that_gap() {
             "leader&service=postgres&clients=3&faults=stop:A:3,crash:B:60",
             "B crashed. Then C took over.",
         ),
-        ("leader&again=on&faults=pause:A:3:20,crash:B:60", "B crashed. Then A took over."),
+        ("leader&retry-work=on&faults=pause:A:3:20,crash:B:60", "B crashed. Then A took over."),
         ("leader&faults=stop:A:2,hang:B:20:30", "No work for 30 s."),
         (
-            "leader&service=kubernetes&lease=15&again=on&faults=cut:A-service:3:40,stop:B:100",
+            "leader&service=kubernetes&lease=15&retry-work=on&faults=partition:A-service:3:40,stop:B:100",
             "B was shut down. B did not release",
         ),
         (

@@ -14,11 +14,12 @@ use crate::support::{Analyze as _, said, verdict_of};
 
 #[test]
 fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
-    let run = Run::of(&run_query("storage=fencing&again=on").resolved);
+    let run = Run::of(&run_query("storage=fencing&retry-work=on").resolved);
     assert!(verdict_of(&run).reason.ends_with("so A began again."), "{:?}", verdict_of(&run));
     let story = Story::new(&run);
     assert!(story.keyframes.iter().any(|beat| beat.caption == "A begins again."));
-    let vain = Run::of(&run_query("service=redis&scenario=overrun&obey=on&again=on").resolved);
+    let vain =
+        Run::of(&run_query("service=redis&scenario=overrun&abort=on&retry-work=on").resolved);
     assert!(
         verdict_of(&vain).reason.contains("saved nothing in three attempts"),
         "{:?}",
@@ -83,7 +84,7 @@ fn the_verdict_says_how_long_a_resumed_leader_kept_leading() {
 #[test]
 fn the_verdict_attributes_the_wait_for_a_dead_host_to_tcp_keepalive() {
     assert_contains(
-        "service=postgres&scenario=custom&faults=crash:A:0.3,cut:A-service:0.3",
+        "service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3",
         "2 h 11 min. A was cut off from PostgreSQL. Only TCP keepalive",
     );
 }
@@ -103,7 +104,7 @@ fn the_verdict_says_whether_the_lock_survived_a_failover() {
         assert!(said.contains("kept the lock through it"), "{said}");
     }
     assert_contains("service=redis&scenario=failover", "failed over and forgot A’s lock");
-    for mark in ["", "&mark=on"] {
+    for mark in ["", "&fence-reads=on"] {
         assert_contains(
             &format!("service=redis&scenario=failover&token=incr&storage=fencing{mark}"),
             "A and B got the same token, 33",
@@ -166,7 +167,7 @@ fn the_verdict_names_a_delayed_read() {
 #[test]
 fn the_verdict_names_a_restart_that_lost_the_lock() {
     assert_contains(
-        "library=redis-py&work=7&scenario=outage&down=forget&pause=1",
+        "library=redis-py&work=7&scenario=outage&outage-mode=forget&pause=1",
         "Redis restarted and forgot A’s lock.",
     );
 }
@@ -220,7 +221,7 @@ fn the_verdict_and_the_log_say_that_a_run_was_truncated() {
 fn the_verdict_explains_lost_keys_and_a_missing_quorum_in_redlock() {
     assert_contains("service=redlock&scenario=failover", "Redis 3 forgot its keys");
     assert_contains(
-        "service=redlock&scenario=custom&faults=cut:A-redis3:0,cut:A-redis4:0,cut:A-redis5:0",
+        "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",
         "A never gets the lock",
     );
 }

@@ -9,7 +9,7 @@ fn other_numbers_get_the_same_code() {
     for (link, line) in [
         ("library=client-go&interval=1.5", "RetryPeriod:   1500 * time.Millisecond,"),
         ("library=node-redlock&lease=30&retry=500&nodes=5", "retryCount: 10, retryDelay: 500"),
-        ("library=curator&lease=70&maxsession=70", "maxSessionTimeout=70000"),
+        ("library=curator&lease=70&max-session=70", "maxSessionTimeout=70000"),
         ("library=patroni&lease=56&deadline=23", "retry_timeout: 23"),
         ("library=redis-py&workload=cron&lease=60", "acquire(blocking=False)"),
         ("library=redisson&workload=cron", "lock.tryLock()"),
@@ -32,7 +32,7 @@ fn a_combination_that_was_not_run_gets_its_settings_by_name() {
         ("library=redisson&renew=work", "lock(): without a lease time"),
         ("library=laravel&release=safe", "Also: A release frees only one’s own lock."),
         ("library=redsync&nodes=3", "Redis servers: 3"),
-        ("library=redsync&tries=endless", "WithTries: endless"),
+        ("library=redsync&tries=unlimited", "WithTries: endless"),
         ("library=etcd&lease=2.5", "WithTTL: 2.5 s"),
         ("library=etcd&workload=leader&recheck=off", "Campaign: alone"),
         ("library=shedlock&renew=on", "usingDbTime: no"),

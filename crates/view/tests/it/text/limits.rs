@@ -24,7 +24,7 @@ fn only_a_check_that_rules_a_loss_out_gets_a_no() {
     for link in [
         "storage=fencing&work=40&pause=12&lease=10",
         "scenario=crash",
-        "service=redis&token=incr&storage=fencing&mark=on",
+        "service=redis&token=incr&storage=fencing&fence-reads=on",
     ] {
         assert_eq!(answers(link)[3], "Yes", "{link}");
     }
@@ -69,7 +69,7 @@ fn the_failover_time_on_kubernetes_has_a_caveat_about_jitter() {
 #[test]
 fn the_outage_limit_of_a_key_without_expiry_mentions_a_restart() {
     assert_eq!(
-        answers("library=redis-py&work=7&scenario=outage&down=forget&pause=1")[1],
+        answers("library=redis-py&work=7&scenario=outage&outage-mode=forget&pause=1")[1],
         "none, if the service restarts"
     );
 }

@@ -72,7 +72,7 @@ fn it_is_said_which_message_is_late_or_lost() {
 
 #[test]
 fn the_log_leaves_out_the_keys_of_failed_tries_in_later_attempts_too() {
-    let link = "service=redlock&scenario=custom&lease=6&check=on&again=on&work=5.52&clients=3&jitter=182&seed=3791017743";
+    let link = "service=redlock&scenario=custom&lease=6&check=on&retry-work=on&work=5.52&clients=3&jitter=182&seed=3791017743";
     let lines = step_log(&run_query(link).analyzed());
     let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
     assert!(deleted <= 9 * 5, "{deleted} in nine attempts on five servers");

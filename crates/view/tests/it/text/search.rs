@@ -29,8 +29,8 @@ fn bounds_say_when_faults_begin_except_for_a_late_write() {
     let anywhere = "begins at any step of the first 48 h";
     let at_write = ". It can also strike a client just before its first write.";
     for (kinds, sentence) in [
-        ("pause.cut", format!(" A fault {anywhere}{at_write}")),
-        ("cut", format!(" A fault {anywhere}.")),
+        ("pause.partition", format!(" A fault {anywhere}{at_write}")),
+        ("partition", format!(" A fault {anywhere}.")),
         (
             "delay.failover",
             format!(" A write is delayed when it is sent. Any other fault {anywhere}."),
@@ -86,8 +86,7 @@ fn bounds_say_that_the_faults_of_a_scenario_are_left_out_where_it_has_any() {
 
 #[test]
 fn bounds_include_the_downtime_of_a_delayed_restart() {
-    let link =
-        "service=redlock&scenario=custom&faults=cut:A-redis4:0,cut:A-redis5:0&restart=delayed";
+    let link = "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0&restart=delayed";
     let told = told(link, "double:1:restart");
     assert!(told.contains("A server is down for 6 s."), "{told}");
 }

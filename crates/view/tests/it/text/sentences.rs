@@ -67,7 +67,7 @@ fn the_log_says_what_a_client_does_when_its_lease_is_over() {
     for (query, told) in [
         ("", "A’s lease is over. A is frozen and cannot notice."),
         ("service=redis&scenario=overrun", "A’s lease is over. A does not look at the clock."),
-        ("service=redis&scenario=overrun&obey=on", "A’s lease is over."),
+        ("service=redis&scenario=overrun&abort=on", "A’s lease is over."),
         ("scenario=crash", "A’s lease is over."),
     ] {
         let lines = lines(query);
@@ -93,10 +93,10 @@ fn the_picture_is_told_in_a_bounded_number_of_words() {
 
 #[test]
 fn what_happens_to_the_service_and_its_links_is_told_in_the_log() {
-    let cut = "scenario=custom&renew=on&work=100&faults=cut:A-service:2:90";
+    let cut = "scenario=custom&renew=on&work=100&faults=partition:A-service:2:90";
     for (query, told) in [
         (
-            "service=zookeeper&scenario=custom&work=10&renew=on&faults=cut:A-service:2:4",
+            "service=zookeeper&scenario=custom&work=10&renew=on&faults=partition:A-service:2:4",
             &[
                 "A cannot reach ZooKeeper for 4 s, but it can reach the storage.",
                 "A is disconnected from ZooKeeper.",
@@ -105,7 +105,7 @@ fn what_happens_to_the_service_and_its_links_is_told_in_the_log() {
             ][..],
         ),
         (&["service=chubby&", cut].concat(), &["A’s session is in jeopardy"]),
-        ("service=chubby&lockdelay=10", &["Chubby gives the lock to nobody until 15.02 s"]),
+        ("service=chubby&lock-delay=10", &["Chubby gives the lock to nobody until 15.02 s"]),
         (
             "scenario=failover",
             &[
@@ -149,8 +149,8 @@ fn what_happens_to_the_service_and_its_links_is_told_in_the_log() {
 
 #[test]
 fn a_client_that_is_out_of_touch_again_and_again_takes_only_a_few_lines() {
-    let cuts = "service=zookeeper&scenario=custom&work=30&renew=on&faults=cut:A-service:2:4,\
-                cut:A-service:9:3.6,cut:A-service:15:3.6,cut:A-service:22:20";
+    let cuts = "service=zookeeper&scenario=custom&work=30&renew=on&faults=partition:A-service:2:4,\
+                partition:A-service:9:3.6,partition:A-service:15:3.6,partition:A-service:22:20";
     let told: Vec<String> = lines(cuts)
         .into_iter()
         .filter(|line| {

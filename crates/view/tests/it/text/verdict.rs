@@ -46,8 +46,8 @@ fn the_verdict_says_what_went_wrong_and_why() {
         ("storage=fencing", "33 came too late"),
         ("scenario=crash", "B had to wait for 5.3 s."),
         ("scenario=crash&service=redis&clients=5", "E had to wait for 4.1 s."),
-        ("obey=on", "A saw that its lease was over"),
-        ("latency=5000&lease=0.5&obey=on", "B lost its place in the queue."),
+        ("abort=on", "A saw that its lease was over"),
+        ("latency=5000&lease=0.5&abort=on", "B lost its place in the queue."),
         (
             "service=redis&latency=5000&lease=0.5",
             "A and B never get to use the lock. Each message took 5 s",
@@ -73,7 +73,7 @@ fn a_version_check_leaves_nothing_to_luck() {
 
 #[test]
 fn nothing_is_said_about_writes_where_nobody_wrote() {
-    for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&obey=on"] {
+    for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&abort=on"] {
         let said = said(&run_query(query));
         assert!(
             said.contains(" never get") && !said.contains("save") && !said.contains("write"),
@@ -92,9 +92,9 @@ fn the_verdict_names_the_service_that_failed_and_how() {
         ("service=redis&scenario=clock-jump&clock=slew", "Redis kept the lock through it."),
         ("scenario=failover", "etcd kept the lock through it."),
         ("scenario=partition", "A was cut off from etcd for 8 s"),
-        ("scenario=partition&obey=on", "A saw that its lease was over"),
-        ("service=zookeeper&scenario=partition&obey=on", "was disconnected from ZooKeeper"),
-        ("service=chubby&lockdelay=10", "Chubby had let nobody else in"),
+        ("scenario=partition&abort=on", "A saw that its lease was over"),
+        ("service=zookeeper&scenario=partition&abort=on", "was disconnected from ZooKeeper"),
+        ("service=chubby&lock-delay=10", "Chubby had let nobody else in"),
         (
             "scenario=custom&renew=on&work=15&recheck=off&faults=pause:B:1:10",
             "did not check that its own key was still there",
@@ -107,21 +107,27 @@ fn the_verdict_blames_the_fault_that_did_it_and_not_the_first_one() {
     for (faults, part) in [
         ("faults=pause:A:0:0.1,pause:A:work~0.25:8", "A froze for 8 s"),
         ("faults=pause:A:work:1,pause:A:work~0.5:8", "A froze for 8 s"),
-        ("renew=on&faults=cut:A-service:acquired~0.1:0.2,pause:A:work~0.35:8", "A froze for 8 s"),
         (
-            "renew=on&work=8&faults=cut:A-service:acquired~0.1",
+            "renew=on&faults=partition:A-service:acquired~0.1:0.2,pause:A:work~0.35:8",
+            "A froze for 8 s",
+        ),
+        (
+            "renew=on&work=8&faults=partition:A-service:acquired~0.1",
             "A was cut off from etcd on a lease of 5 s",
         ),
         // The write had left before the pause.
         ("faults=pause:A:2:8,delay:A-storage:write:8", "A’s write was 8 s late"),
         (
-            "renew=on&work=8&faults=cut:B-service:0.4:2,cut:A-service:0.4:9",
+            "renew=on&work=8&faults=partition:B-service:0.4:2,partition:A-service:0.4:9",
             "A was cut off from etcd for 9 s",
         ),
-        ("service=redlock&renew=on&faults=cut:A-redis1:0:1,pause:A:work:8", "A froze for 8 s"),
+        (
+            "service=redlock&renew=on&faults=partition:A-redis1:0:1,pause:A:work:8",
+            "A froze for 8 s",
+        ),
         ("service=redis&faults=jump:redis1:0:0.1,failover:service:acquired", "Redis failed over"),
         (
-            "service=redlock&faults=cut:A-redis4:0,cut:A-redis5:0,cut:B-redis1:0,\
+            "service=redlock&faults=partition:A-redis4:0,partition:A-redis5:0,partition:B-redis1:0,\
              jump:redis3:acquired:6",
             "A had only three of five servers",
         ),
@@ -167,11 +173,11 @@ fn statements_that_were_once_false_are_true() {
             "A deleted C’s key, and let B in",
         ),
         (
-            "again=on&scenario=custom&faults=pause:A:write~0.01:8",
+            "retry-work=on&scenario=custom&faults=pause:A:write~0.01:8",
             "Both are saved. A lost the lock, but only after it had saved.",
         ),
         (
-            "service=zookeeper&lease=30&work=5&obey=on&scenario=custom&faults=failover:service:1",
+            "service=zookeeper&lease=30&work=5&abort=on&scenario=custom&faults=failover:service:1",
             "A was disconnected from ZooKeeper with 29 s of its lease left",
         ),
         (
@@ -189,12 +195,12 @@ fn statements_that_were_once_false_are_true() {
             "C never gets to use the lock.",
         ),
         (
-            "service=redis&work=30&storage=value&again=on&scenario=normal",
+            "service=redis&work=30&storage=value&retry-work=on&scenario=normal",
             "A saved nothing in three attempts. In all, five writes were refused.",
         ),
         ("service=redis&renew=on&extend=naive", "A set its expired key again."),
         (
-            "service=redis&storage=conditional&again=on&scenario=failover",
+            "service=redis&storage=conditional&retry-work=on&scenario=failover",
             "B began again, and saved.",
         ),
         ("scenario=normal&work=300&clients=3", "Nothing is lost. All three are saved."),
@@ -209,7 +215,8 @@ fn statements_that_were_once_false_are_true() {
 #[test]
 fn a_library_that_is_cut_off_assumes_the_loss_and_does_not_hear_of_it() {
     let log = log_text(
-        &run_query("service=zookeeper&work=10&scenario=custom&faults=cut:A-service:1:8").analyzed(),
+        &run_query("service=zookeeper&work=10&scenario=custom&faults=partition:A-service:1:8")
+            .analyzed(),
     );
     assert!(
         log.contains("assumes that the lock is lost") && !log.contains("library hears"),
@@ -229,7 +236,8 @@ fn before_a_delayed_write_a_library_renews_and_the_log_says_why_it_stops() {
 
 #[test]
 fn the_sentence_does_not_take_the_work_for_the_length_of_a_fault() {
-    let run = Run::of(&run_query("scenario=custom&job=works&pause=20&faults=pause:A:1:8").resolved);
+    let run =
+        Run::of(&run_query("scenario=custom&client-a=works&pause=20&faults=pause:A:1:8").resolved);
     assert!(run_summary(&run).contains("A works for 20\u{a0}s and freezes for 8\u{a0}s"));
 }
 
@@ -374,12 +382,12 @@ fn a_verdict_does_not_play_down_a_lapsed_lease_a_slow_write_or_a_long_lock() {
 fn a_verdict_counts_its_faults_and_its_victims_rightly() {
     assert_says(&[
         ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "A froze for 8 s"),
-        ("scenario=custom&work=20&faults=pause:A:1:8,cut:A-service:1:8", "A froze for 8 s"),
+        ("scenario=custom&work=20&faults=pause:A:1:8,partition:A-service:1:8", "A froze for 8 s"),
         ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "A froze for 8 s twice"),
         ("clients=3&work=4", "A’s data is lost."),
         ("clients=3&work=4", "B’s data was overwritten too, but came back"),
         ("library=client-go", "No work for 8 s."),
-        ("service=shedlock&scenario=clock-jump&dbtime=on", "The database’s clock jumped"),
+        ("service=shedlock&scenario=clock-jump&db-time=on", "The database’s clock jumped"),
     ]);
 }
 

@@ -1,0 +1,58 @@
+//! The old spellings of URL keys and values. They are still accepted, but never printed.
+
+/// Where in a URL a spelling is used.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Scope {
+    /// A key of a run, also in `compare`, in `controls` and as an attribute of the element.
+    Key,
+    /// A requirement in the URL of *Check my lock*.
+    Requirement,
+    /// A kind of fault, in `faults` and in the bounds of a search.
+    Fault,
+    /// A keyword in place of a number.
+    Value,
+}
+
+/// An old spelling and its replacement.
+#[derive(Debug)]
+pub struct Alias {
+    /// Where the spelling is used.
+    pub scope: Scope,
+    /// The spelling that is still accepted.
+    pub old: &'static str,
+    /// The spelling that is printed.
+    pub current: &'static str,
+}
+
+/// Every old spelling. Published URLs rely on these, so none may be removed.
+pub const ALIASES: &[Alias] = &[
+    Alias { scope: Scope::Key, old: "again", current: "retry-work" },
+    Alias { scope: Scope::Key, old: "dbtime", current: "db-time" },
+    Alias { scope: Scope::Key, old: "down", current: "outage-mode" },
+    Alias { scope: Scope::Key, old: "job", current: "client-a" },
+    Alias { scope: Scope::Key, old: "lockdelay", current: "lock-delay" },
+    Alias { scope: Scope::Key, old: "mark", current: "fence-reads" },
+    Alias { scope: Scope::Key, old: "maxsession", current: "max-session" },
+    Alias { scope: Scope::Key, old: "obey", current: "abort" },
+    Alias { scope: Scope::Key, old: "unlucky", current: "worst-backoff" },
+    Alias { scope: Scope::Key, old: "veil", current: "client-view" },
+    Alias { scope: Scope::Requirement, old: "freeze", current: "pause" },
+    Alias { scope: Scope::Requirement, old: "guards", current: "protects" },
+    Alias { scope: Scope::Fault, old: "cut", current: "partition" },
+    Alias { scope: Scope::Fault, old: "cu", current: "partition" },
+    Alias { scope: Scope::Value, old: "endless", current: "unlimited" },
+];
+
+impl Scope {
+    /// Returns the current spelling of `word`, which is `word` itself unless it is an alias.
+    pub fn canonical(self, word: &str) -> &str {
+        let alias = ALIASES.iter().find(|alias| alias.scope == self && alias.old == word);
+        alias.map_or(word, |alias| alias.current)
+    }
+
+    /// Returns the old spellings of `current`.
+    pub fn aliases_of(self, current: &str) -> impl Iterator<Item = &'static str> {
+        let matches = move |alias: &&Alias| alias.scope == self && alias.current == current;
+        ALIASES.iter().filter(matches).map(|alias| alias.old)
+    }
+}
